@@ -209,8 +209,8 @@ test("https to a port without TLS names the cause", async () => {
 test("a bucket with versions is reported once for uploads and once for deletions", async () => {
   const warnings: string[] = [];
   const warned = vi.spyOn(process, "emitWarning").mockImplementation((text) => void warnings.push(String(text)));
-onTestFinished(() => warned.mockRestore());
-const bucket = s3();
+  onTestFinished(() => warned.mockRestore());
+  const bucket = s3();
   const stored = (version: string) => answer(200, "", { etag: '"1"', "x-amz-version-id": version });
   const hidden = answer(204, "", { "x-amz-delete-marker": "true" });
   server.script = [stored("null"), answer(204, ""), stored("v1"), hidden, stored("v2"), hidden];

@@ -1,4 +1,7 @@
 /** Tests the sink's SQL and its database connections. The sink's read loop is tested in packages/events/src/sinks. */
+
+import { Problems } from "@meshwork/base";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
 import type { ReadEvent } from "@meshwork/events";
 import { VirtualMesh } from "@meshwork/events/testing";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
@@ -39,14 +42,14 @@ async function eventsOf(given: readonly Given[], andDeletion = false): Promise<R
 async function open(table: string, url = db.url, topic = "shop/sales") {
   const settings = sinkSettings("test", parseDatabase(url, "URL", db.directory, "db.key"), "sales", table);
   const warnings: string[] = [];
-  const notify = (_: string, message: string) => void warnings.push(message);
+  const problems = new Problems(PROCESS_CLOCK, ({ text, hasEnded }) => hasEnded || warnings.push(text));
   // The events come from a virtual mesh, so this clock begins at their time.
   const clock = { passedMs: 0, nowMs: () => clock.passedMs, wallMs: () => sales[0]!.time + 60_000 + clock.passedMs };
   connections.push(new AbortController());
-  const target = await postgresTarget(settings, { topic, clock, notify })(connections.at(-1)!.signal);
+  const target = await postgresTarget(settings, { topic, clock, problems })(connections.at(-1)!.signal);
   let from = await target.checkpoint(HANG_LIMIT_MS);
   return {
-    ...{ target, clock, warnings },
+    ...{ target, clock, warnings, problems },
     markComplete: (untilMs: number, at = from) => target.markComplete!(at, untilMs, HANG_LIMIT_MS),
     check: async () => (from = await target.checkpoint(HANG_LIMIT_MS)),
     store: async (events: readonly ReadEvent[], timeoutMs = HANG_LIMIT_MS) => {
@@ -278,16 +281,13 @@ test.for(["", "DEFERRABLE INITIALLY DEFERRED"])("an event waits ten minutes for 
   await waits(0, [{ ...sales[3], id: "w/i/5", time: sink.clock.wallMs(), position: sales[3]!.position } as ReadEvent]);
 });
 
-test("rows with raw bytes are counted, and each is in a warning", async () => {
+test("rows with raw bytes are counted, and their problems show the totals", async () => {
   const sink = await open("counted");
   const events = await eventsOf([["tea"], ["1"], ["cake"], ['"\\u0000"'], ["1", { key: "\0" }]], true);
   for (const batch of [events.slice(0, 2), events.slice(2, 4), events.slice(4)]) await sink.store(batch);
   const counts = () => sink.warnings.map((warning) => /^\d+ events? stored (as|with)/.exec(warning)![0]);
   expect(counts()).toEqual(["1 event stored as", "1 event stored with"]);
-  sink.clock.passedMs += 60_000;
-  await sink.check();
-  await sink.target.finish!(0);
-  expect(counts().slice(2)).toEqual(["1 event stored with", "1 event stored as"]);
+  expect(sink.problems.list().map(({ message }) => message.slice(0, 8))).toEqual(["2 events", "2 events"]);
   expect(await positionRow("counted")).toMatchObject({ rows_as_bytes: "4" });
 });
 
@@ -324,6 +324,8 @@ test("a sink that may not add columns to an old mesh_sinks warns once, and goes 
   sink.clock.passedMs += 60_000;
   await sink.markComplete(2_000);
   expect(await positionRow("sales", "old")).toMatchObject({ complete_until: new Date(2_000) });
+  await sink.check();
+  expect(sink.problems.list()).toEqual([]);
 });
 
 test("a deferred constraint blocks no event", async () => {

@@ -1,11 +1,13 @@
 /** A real NATS server and a real keeper, in whose process sinks and sources run. */
+
+import { Problems } from "@meshwork/base";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
 import { Sink, type SinkReport } from "@meshwork/events/sink";
 import { planNats, planNatsSource } from "@meshwork/nats";
 import { type MeshNode, startNode, type TopicEvent } from "@meshwork/node";
 import { runtimeOf } from "@meshwork/node/parts";
 import { type JetStreamManager, jetstream, jetstreamManager } from "@nats-io/jetstream";
 import type { NatsConnection } from "@nats-io/transport-node";
-
 import { expect, onTestFinished } from "vitest";
 import { buildNatsServer } from "../../scripts/lib/nats-server.mjs";
 import { temporaryDirectory } from "../kit/leftovers.mjs";
@@ -51,8 +53,9 @@ export class NatsRig {
   /** Returns the function with which a sink connects. The target's warnings are added to `said`. */
   target(topic: string, said: string[] = [], request = requestFor(topic, this.urlOf(topic))) {
     const { events } = runtimeOf(this.office);
-    const notify = (_: string, message: string) => void said.push(message);
-    return planNats(request).open({ topic: events.topic(topic), events, clock: events.clock, notify });
+    const inform = (message: string) => void said.push(message);
+    const problems = new Problems(PROCESS_CLOCK, ({ text }) => inform(text));
+    return planNats(request).open({ topic: events.topic(topic), events, clock: events.clock, problems, inform });
   }
 
   sink(topic: string) {

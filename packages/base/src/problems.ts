@@ -139,7 +139,8 @@ export class Problems {
       message: printable(typeof error === "string" ? error : warningTextOf(error), MAX_MESSAGE_CHARS),
     };
     dropOldest(state.open.set(key, entry), MAX_SUBJECTS);
-    if (before === undefined || options.isNews || entry.extent > before.extent) this.#log(state, key, entry, options.thrown);
+    if (before === undefined || options.isNews || entry.extent > before.extent)
+      this.#log(state, key, entry, options.thrown);
     else if (kind.policy === "incident" && isPowerOfTen(entry.count)) this.#log(state, key, entry);
     if (kind.policy !== "mistake") this.#planReview();
     if (entry.lasts !== undefined) this.#planCheck();
@@ -174,8 +175,9 @@ export class Problems {
       }
     }
     for (const [part, owner] of this.#parts)
- for (const problem of part.list(fromMs)) listed.push({ ...problem, subject: `${owner} ${problem.subject}`.trim() });
- return listed.sort(byUrgency);
+      for (const problem of part.list(fromMs))
+        listed.push({ ...problem, subject: `${owner} ${problem.subject}`.trim() });
+    return listed.sort(byUrgency);
   }
 
   /** Forgets all problems without a line, as a restart does. */
@@ -190,7 +192,7 @@ export class Problems {
    */
   close(): void {
     this.#isClosed = true;
-this.#parts.clear();
+    this.#parts.clear();
     this.#cancelTimers();
   }
 

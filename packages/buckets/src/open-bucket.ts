@@ -75,6 +75,4 @@ function directoryOf(url: string, cwd = "."): string | undefined {
   }
 }
 
-
-
 const bad = (why: string): MeshError => new MeshError("MESH_E_BAD_OPTION", why);

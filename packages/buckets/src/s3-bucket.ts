@@ -4,6 +4,7 @@
  */
 
 import { DecodeError } from "@meshwork/base";
+import { processProblems } from "@meshwork/base/system";
 import type { ListedObject, Listing } from "@meshwork/events";
 import type { Answer } from "./http-exchange.js";
 import { type AccessKey, readKeyFile } from "./key-file.js";
@@ -15,11 +16,10 @@ import {
   type OpenedBucket,
   segmentsOf,
 } from "./opened-bucket.js";
+import { BUCKETS_PROBLEMS } from "./problem-table.js";
 import { encodeSegment } from "./s3-address.js";
 import type { S3Client, S3Request, S3Settings } from "./s3-client.js";
 import { type Page, parsePage } from "./s3-xml.js";
-import { BUCKETS_PROBLEMS } from "./problem-table.js";
-import { processProblems } from "@meshwork/base/system";
 
 const MAX_XML_BYTES = 8 << 20;
 /**
@@ -68,7 +68,10 @@ export class S3Bucket implements OpenedBucket {
         ? "gives each upload a version id. If versioning is on, the bucket keeps deleted objects as old versions"
         : "has answered a deletion with a delete marker. The bucket keeps deleted objects as old versions";
     const remedy = "unless a lifecycle rule expires noncurrent versions; see `mesh manual buckets`";
-    processProblems.raise(BUCKETS_PROBLEMS["bucket-keeps-versions"], `${method} ${this.url}`, (`${this.url} ${seen}, and neither erases their events nor frees their space ${remedy}`),
+    processProblems.raise(
+      BUCKETS_PROBLEMS["bucket-keeps-versions"],
+      `${method} ${this.url}`,
+      `${this.url} ${seen}, and neither erases their events nor frees their space ${remedy}`,
     );
   }
 

@@ -5,7 +5,9 @@
 
 import { once } from "node:events";
 import type { AddressInfo, Socket } from "node:net";
-import { isLoopback } from "@meshwork/base";
+import { attempt, isLoopback, Problems } from "@meshwork/base";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
+import { runtimeOf } from "@meshwork/node/parts";
 import type { Telemetry } from "@meshwork/telemetry";
 import { checkOidcOptions, OidcLogin, type OidcOptions } from "./access/oidc-login.js";
 import { People } from "./access/people.js";
@@ -119,7 +121,8 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     options.log?.(`console: ${text.replaceAll("\n", " | ")}`);
   };
   const warn = (text: string) => options.log?.(`console: ${text}`);
-  const people = new People({ directory, wallMs: () => clock.wallMs(), warn });
+  const problems = new Problems(PROCESS_CLOCK, ({ text }) => options.log?.(`console: ${text}`));
+  const people = new People({ directory, wallMs: () => clock.wallMs(), problems });
   const oidc = options.oidc && new OidcLogin(options.oidc, () => clock.nowMs());
   const journal =
     options.journal === undefined || options.journal.maxBytes === 0
@@ -127,7 +130,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
       : new ConsoleJournal({
           ...options.journal,
           wallMs: () => clock.wallMs(),
-          onFailure: (lost, error) => options.log?.(`console: cannot keep ${lost}: ${(error as Error).message}`),
+          problems,
         });
   const decoders = options.decoders ?? (await import("@meshwork/telemetry/intake"));
   const model = new ConsoleModel({
@@ -149,7 +152,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   const leaveMeshIntake = node.takeTelemetry((kind, body) => intake.takeFromMesh(kind, body));
   const hub = new StreamHub({ model, maxClients: limits.maxStreamClients ?? 32, tickMs: limits.streamTickMs });
   const version = options.version ?? "0.6.0";
-  const changes = directory === undefined ? undefined : new ChangeRecord(node, directory, warn);
+  const changes = directory === undefined ? undefined : new ChangeRecord(node, directory, problems);
   const firstLookMs = limits.firstLookMs ?? 1_000;
   const app = createApi({ model, people, oidc, changes, firstLookMs, version }, onInternal);
   const metrics = new ConsoleMetrics({
@@ -185,6 +188,8 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     nowMs: () => clock.nowMs(),
   });
 
+  // A program may pass any `MeshNode`, but only a node from `startNode` of this version has a list of problems.
+  const unlist = attempt(() => runtimeOf(node).host.problems.include(problems));
   const closeParts = async () => {
     leaveMeshIntake();
     hub.close();
@@ -195,6 +200,8 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     oidc?.close();
     people.close();
     await Promise.all([changes?.close(), journal?.close()]);
+    unlist?.();
+    problems.close();
   };
   try {
     await once(server.listen({ host, port: options.port }), "listening");

@@ -3,8 +3,10 @@ import { problemKinds } from "@meshwork/base";
 
 export const LOG_PROBLEMS = problemKinds({
   "small-file-damaged": {
- policy: "incident", code: "MESH_E_DATA_DIR", severity: "warning",
-meaning: "A small file was damaged, missing or changed by hand. The message says what has replaced it.",
-advice: "Check the disk.",
-},
+    policy: "incident",
+    code: "MESH_E_DATA_DIR",
+    severity: "warning",
+    meaning: "A small file was damaged, missing or changed by hand. The message says what has replaced it.",
+    advice: "Check the disk.",
+  },
 });

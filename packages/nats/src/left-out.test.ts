@@ -1,4 +1,6 @@
 /** Tests the way of an event that was too large, without a server. Real servers are tested in tests/sinks. */
+
+import { processProblems } from "@meshwork/base/system";
 import type { ReadEvent } from "@meshwork/events";
 import { VirtualMesh } from "@meshwork/events/testing";
 import { expect, test, vi } from "vitest";
@@ -52,7 +54,7 @@ test("after a restore, the sink still lists the events for which the stream has 
     const batch = { from, to: from, events: events.slice(1, 2) };
     const last = messageOf(burstOf(batch, 0, { ...OPTIONS, maxBytes: 2_000 }).messages[0]!, 1);
     const stream = { name: "PRICES", message: async () => last } as unknown as Stream;
-    const store = new ProgressStore(stream, "prices", { topic, notify: () => {} });
+    const store = new ProgressStore(stream, "prices", { topic, problems: processProblems });
     vi.spyOn(store, "save").mockResolvedValue(true);
     store.progress = { ...burst.to, scanned: 3, sequence: messages.length, id: burst.lastId, leftOut: burst.tooLarge };
     await store.catchUp({ config: {}, state: { first_seq: 1, last_seq: 2, messages: 2 } } as StreamInfo);

@@ -15,6 +15,7 @@ import {
   type Checkpoint,
   type PlanTarget,
   SetupError,
+  SINK_PROBLEMS,
   type SinkBatch,
   type SinkConnection,
   type TargetHost,
@@ -86,13 +87,10 @@ class Connection implements SinkConnection {
   readonly #host: TargetHost;
   readonly #store: ProgressStore;
   readonly #ties = new TieChoice();
-  /** The events of the current batch that a warning has named. */
-  readonly #named = new Set<string>();
   #info: StreamInfo | undefined;
   #loadedAtMs = 0;
   /** The most messages in the next burst. It shrinks after a refusal, so that a burst fits between others' messages. */
   #burstMessages = MAX_BATCH_MESSAGES;
-  #hasAdvised = false;
 
   constructor(stream: Stream, subject: string, host: TargetHost) {
     this.#stream = stream;
@@ -125,17 +123,19 @@ class Connection implements SinkConnection {
     const wanted = { duplicate_window: 1e8, ...(hasSafeBatches(version) && { allow_atomic: true }) };
     const info = (await stream.info()) ?? (await stream.create({ subjects: [this.#subject], ...wanted }));
     checkStream(stream.name, info.config, this.#subject);
-    if (!this.#hasAdvised && tiesFor(info.config, version).includes("none")) {
+    if (tiesFor(info.config, version).includes("none")) {
       const cure = `use NATS 2.12.12, 2.14.3 or newer, and run: nats stream edit ${stream.name} --allow-batch`;
-      this.#host.notify("warn", `${stream.name} has replicas and gets one message at a time, which is slow; ${cure}`);
-      this.#hasAdvised = true;
-    }
+      this.#host.problems.raise(
+        SINK_PROBLEMS["sink-target-needs-change"],
+        "batches",
+        `${stream.name} has replicas and gets one message at a time, which is slow; ${cure}`,
+      );
+    } else this.#host.problems.clear(SINK_PROBLEMS["sink-target-needs-change"], "batches");
     return info;
   }
 
   async store(batch: SinkBatch): Promise<boolean> {
     const store = this.#store;
-    this.#named.clear();
     if (this.#host.clock.nowMs() - this.#loadedAtMs >= LOAD_MS) await this.#load();
     let [furthest, attempts] = [0, 0];
     /** If the stream has more of the batch's events than this sink may have stored, another sink is at work. */
@@ -174,10 +174,14 @@ class Connection implements SinkConnection {
         break;
       }
       // Warn first, because the sink may never learn that the stream has stored the burst.
-      const unnamed = tooLarge.filter(({ id }) => !this.#named.has(id));
       const { leftOut } = store.progress;
-      if (unnamed.length > 0) this.#host.notify("warn", describeLeftOut(unnamed, options.maxBytes, leftOut.length));
-      for (const { id } of unnamed) this.#named.add(id);
+      const last = tooLarge.at(-1);
+      if (last !== undefined)
+        this.#host.problems.raise(
+          SINK_PROBLEMS["sink-event-refused"],
+          last.id,
+          describeLeftOut(tooLarge, options.maxBytes, leftOut.length),
+        );
       const tie = messages.length > MAX_BATCH_MESSAGES ? "chain" : this.#ties.among(ties);
       const startedAtMs = this.#host.clock.nowMs();
       const sending = sendBurst(stream, this.#subject, messages, { tie, expected: store.lastOfSubject, bytes });
@@ -224,7 +228,7 @@ class Connection implements SinkConnection {
 
   /** Sends the event that is due, unless another sink gets there first. */
   async resend(signal: AbortSignal): Promise<void> {
-    const [store, { topic, notify }, { id, bytes }] = [this.#store, this.#host, this.due!];
+    const [store, { topic, problems }, { id, bytes }] = [this.#store, this.#host, this.due!];
     const event = await findEvent(topic, id, positionFromText(store.progress.position), { signal });
     // The empty message has already reported the gap before this event.
     if (event !== undefined) event.missed = 0;
@@ -234,7 +238,11 @@ class Connection implements SinkConnection {
       const message = event && resentOf(event, await isOutdated(topic, event, signal), this.#messageOptions);
       if (message === undefined) {
         const why = event ? "its headers exceed 64 KiB" : "its topic has deleted it";
-        notify("warn", `the stream keeps its empty message for the event ${id}, because ${why}`);
+        problems.raise(
+          SINK_PROBLEMS["sink-event-refused"],
+          `retry of ${id}`,
+          `the stream keeps its empty message for the event ${id}, because ${why}`,
+        );
       }
       if (message === undefined || ((await store.save(true)) && (await this.#sendAlone(message, id, bytes)))) {
         store.progress = { ...store.progress, leftOut: withoutLeftOut(store.progress.leftOut, id) };
@@ -253,7 +261,7 @@ class Connection implements SinkConnection {
       if (typeof answer === "number") {
         store.lastOfSubject = answer;
         store.progress = { ...store.progress, scanned: answer, sequence: answer, id };
-        this.#host.notify("info", `the event ${id}, which was too large, is now message ${answer}`);
+        this.#host.inform(`the event ${id}, which was too large, is now message ${answer}`);
         return true;
       }
       this.#refused(answer, 1);

@@ -11,7 +11,7 @@
  * A connection of the target owns this object.
  */
 import { attempt } from "@meshwork/base";
-import type { TargetHost } from "@meshwork/events/sink";
+import { SINK_PROBLEMS, type TargetHost } from "@meshwork/events/sink";
 import { unavailable } from "./connection.js";
 import { HEADER } from "./event-headers.js";
 import { blockOf, line } from "./header-block.js";
@@ -50,7 +50,7 @@ export class ProgressStore {
   lastOfSubject = 0;
   readonly #stream: Stream;
   readonly #subject: string;
-  readonly #host: Pick<TargetHost, "topic" | "notify">;
+  readonly #host: Pick<TargetHost, "topic" | "problems">;
   readonly #bucket: Stream;
   readonly #key: string;
   /** The record's sequence in the bucket, or 0 if there is no record. */
@@ -60,7 +60,7 @@ export class ProgressStore {
   /** Whether the record that was just read says that another connection has begun to send. */
   #isInterrupted = false;
 
-  constructor(stream: Stream, subject: string, host: Pick<TargetHost, "topic" | "notify">) {
+  constructor(stream: Stream, subject: string, host: Pick<TargetHost, "topic" | "problems">) {
     this.#stream = stream;
     this.#subject = subject;
     this.#host = host;
@@ -101,7 +101,12 @@ export class ProgressStore {
     const isInDoubt = this.#isInterrupted && !isRewound && !hasFound && state.first_seq > scanned + 1;
     if (isInDoubt) {
       const what = `a sink was interrupted while it sent events, and ${this.#stream.name} has deleted messages since`;
-      this.#host.notify("warn", `${what}; the events of that batch are sent again, so consumers may get them twice`);
+      this.#host.problems.raise(
+        SINK_PROBLEMS["sink-target-changed"],
+        "last batch",
+        `${what}; the events of that batch are sent again, so consumers may get them twice`,
+        { isNews: true },
+      );
     }
     this.#isInterrupted = false;
     const hasNewGaps = this.#warnOfGaps(unexplainedGaps(info), before.sequence > 0);
@@ -116,7 +121,7 @@ export class ProgressStore {
     if (added > 0 && hasSent) {
       const what = `${name} has lost ${added.toLocaleString("en")} of the messages in its middle, and its limits do not explain that`;
       const cure = `If nobody has deleted them, check the server's disk, and run: nats stream rm ${name}. The sink then sends all events again that the topic still has`;
-      this.#host.notify("warn", `${what}. ${cure}`);
+      this.#host.problems.raise(SINK_PROBLEMS["sink-target-changed"], "gaps", `${what}. ${cure}`, { isNews: true });
     }
     return added > 0;
   }

@@ -76,8 +76,11 @@ export class DayFolder {
       await this.#countAll(place);
     }
     if (this.#repeating !== undefined)
-      place.warn(
+      place.blame(
+        this.#repeating,
         `${this.#repeating} has events that other files in its folder have too; if you have merged files, delete their originals`,
+        this.day,
+        this.files,
       );
     this.#repeating = undefined;
     return this.#ids;
@@ -156,8 +159,11 @@ export class DayFolder {
       const why = `${path} cannot be read: ${(error as Error).message}`;
       if (numberOf(file) > 0) throw new SetupError(why, "restore the file, or delete it");
       this.#unreadable.push({ why, storedAtMs: file.storedAtMs ?? 0 });
-      place.warn(
+      place.blame(
+        path,
         `${why}. The sink cannot tell which events this file has, and would have to wait for you if it lost its position.`,
+        this.day,
+        [file],
       );
     }
     if (footer !== undefined && footer.topic !== topic) throw otherTopic(path, footer.topic, topic);

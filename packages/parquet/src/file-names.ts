@@ -18,7 +18,10 @@ export interface Place {
   readonly bucket: Bucket;
   readonly topic: string;
   readonly signal: AbortSignal;
+  /** Reports damage that the sink repairs by itself. */
   readonly warn: (message: string) => void;
+  /** Reports a fault of the file at `path`, which lasts while the folder of `day` has all these `files`. */
+  readonly blame: (path: string, message: string, day: string, files: readonly StoredFile[]) => void;
   /** Called when the sink has removed duplicates from a folder. */
   readonly onDuplicates: () => void;
   /** Lets the node do other work. Rejects if the connection has closed. */

@@ -1,4 +1,6 @@
 /** Runs the Parquet target on the virtual mesh. Real readers and real stores are tested in tests/sinks. */
+
+import { Problems } from "@meshwork/base";
 import type { Bucket, ReadEvent } from "@meshwork/events";
 import { type Checkpoint, SetupError, Sink, type SinkConnection, type SinkReport } from "@meshwork/events/sink";
 import { VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
@@ -52,7 +54,9 @@ class Shop {
 
   target(node = this.office, topic = "shop/sales"): ParquetTarget {
     const newId = () => (this.#ids++ * 0x9e3779b1).toString(16).padStart(12, "0").slice(-12);
-    return new ParquetTarget({ topic, newId, clock: node.events.clock, notify: (_, text) => this.warnings.push(text) });
+    const { clock } = node.events;
+    const problems = new Problems(clock, ({ text, hasEnded }) => hasEnded || this.warnings.push(text));
+    return new ParquetTarget({ topic, newId, clock, problems });
   }
 
   connect(wrap = (bucket: Bucket) => bucket, topic?: string): SinkConnection {

@@ -13,6 +13,7 @@ import {
   type BatchLimits,
   type Checkpoint,
   SetupError,
+  SINK_PROBLEMS,
   type SinkBatch,
   type SinkConnection,
   type TargetHost,
@@ -35,7 +36,7 @@ const MAX_EMPTY_DAYS = 31;
 
 const WHAT_NEXT = "the sink reads the topic again, and adds what the files lack";
 
-export interface ParquetHost extends Pick<TargetHost, "clock" | "notify"> {
+export interface ParquetHost extends Pick<TargetHost, "clock" | "problems"> {
   /** The topic with its realm, as in `shop/sales`. */
   readonly topic: string;
   /** Returns 12 random hexadecimal digits. */
@@ -61,13 +62,21 @@ export class ParquetTarget {
   }
 
   connect(bucket: Bucket, signal: AbortSignal): SinkConnection {
-    const { topic, clock, notify, newId } = this.#host;
+    const { topic, clock, problems, newId } = this.#host;
     const pause = async (): Promise<void> => {
       await new Promise<void>((resolve) => clock.after(0, resolve));
       signal.throwIfAborted();
     };
-    const warn = (message: string) => notify("warn", message);
-    const place = { bucket, topic, signal, pause, warn, onDuplicates: () => this.#recent.hurry() };
+    const warn = (message: string) =>
+      problems.raise(SINK_PROBLEMS["sink-target-changed"], "files", message, { isNews: true });
+    const blame: Place["blame"] = (path, message, day, files) => {
+      const lasts = () => {
+        const sizes = new Map(this.#folders.get(day)?.files.map(({ name, bytes }) => [name, bytes]));
+        return files.every(({ name, bytes }) => sizes.get(name) === bytes);
+      };
+      problems.raise(SINK_PROBLEMS["sink-target-needs-change"], path, message, { lasts });
+    };
+    const place = { bucket, topic, signal, pause, warn, blame, onDuplicates: () => this.#recent.hurry() };
     const onSmallFile = () => this.#pace.addSmallFile(clock.nowMs());
     return new Connection(place, new Journal(place, newId), this.#folders, this.#recent, onSmallFile);
   }

@@ -21,8 +21,8 @@ export const planParquet: PlanTarget = ({ address, cwd, keyFile, nameOf }) => {
     noun: "folder",
     missedIn: "the column missed",
     limits: { ...FILE_LIMITS, lingerMs: () => target.lingerMs },
-    open({ topic, clock, notify }) {
-      target = new ParquetTarget({ topic: topic.key, clock, notify, newId: () => randomBytes(6).toString("hex") });
+    open({ topic, clock, problems }) {
+      target = new ParquetTarget({ topic: topic.key, clock, problems, newId: () => randomBytes(6).toString("hex") });
       return async (signal) => {
         signal.throwIfAborted();
         const bucket = open();

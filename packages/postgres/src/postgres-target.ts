@@ -1,13 +1,14 @@
 /** Implements a sink's target, which stores events in a PostgreSQL table. */
 import { RepeatLimit } from "@meshwork/base";
 import type { HostClock } from "@meshwork/events";
-import type {
-  Checkpoint,
-  ConnectToTarget,
-  PlanTarget,
-  SinkBatch,
-  SinkConnection,
-  TargetHost,
+import {
+  type Checkpoint,
+  type ConnectToTarget,
+  type PlanTarget,
+  SINK_PROBLEMS,
+  type SinkBatch,
+  type SinkConnection,
+  type TargetHost,
 } from "@meshwork/events/sink";
 import type pg from "pg";
 import { type AsBytes, BytesReport } from "./bytes-report.js";
@@ -19,12 +20,13 @@ import { type SinkSettings, sinkSettings, type TableName } from "./settings.js";
 import { Tables } from "./tables.js";
 
 const UNDEFINED_TABLE = "42P01";
-/** If the sink cannot add columns to `mesh_sinks`, it tries again and warns at these intervals. */
-const [UPGRADE_RETRY_MS, UPGRADE_WARNING_MS] = [60_000, 86_400_000];
+/** If the sink cannot add columns to `mesh_sinks`, it tries again at this interval. */
+const UPGRADE_RETRY_MS = 60_000;
+const NEEDS_CHANGE = SINK_PROBLEMS["sink-target-needs-change"];
 /** The sink does not own `mesh_sinks`, or another session is using that table. */
 const UPGRADE_OBSTACLES = ["42501", "55P03", "40P01"];
 
-interface PostgresHost extends Pick<TargetHost, "notify"> {
+interface PostgresHost extends Pick<TargetHost, "problems"> {
   /** The topic with its realm, as in `shop/sales`. */
   readonly topic: string;
   readonly clock: Pick<HostClock, "nowMs" | "wallMs">;
@@ -34,7 +36,6 @@ interface PostgresHost extends Pick<TargetHost, "notify"> {
 interface Memory extends PostgresHost {
   readonly parentWait: ParentWait;
   readonly bytesReport: BytesReport;
-  readonly upgradeWarnings: RepeatLimit;
 }
 
 export const planPostgres: PlanTarget = ({ topic, address, cwd, table, passwordFile, nameOf }) => {
@@ -44,7 +45,8 @@ export const planPostgres: PlanTarget = ({ topic, address, cwd, table, passwordF
     label: settings.label,
     noun: "table",
     missedIn: "the column missed",
-    open: (host) => postgresTarget(settings, { topic: host.topic.key, clock: host.events.clock, notify: host.notify }),
+    open: (host) =>
+      postgresTarget(settings, { topic: host.topic.key, clock: host.events.clock, problems: host.problems }),
   };
 };
 
@@ -53,8 +55,7 @@ export function postgresTarget({ database, table }: SinkSettings, host: Postgres
   const memory: Memory = {
     ...host,
     parentWait: new ParentWait(host.clock),
-    bytesReport: new BytesReport(host.clock, (message) => host.notify("warn", message)),
-    upgradeWarnings: new RepeatLimit(UPGRADE_WARNING_MS),
+    bytesReport: new BytesReport(host.problems),
   };
   return async (signal) => new Connection(await openSession(database, signal).catch(explain), table, memory);
 }
@@ -84,7 +85,6 @@ class Connection implements SinkConnection {
   }
 
   async checkpoint(timeoutMs: number): Promise<Checkpoint> {
-    this.#memory.bytesReport.printDue();
     const find = async (query: Query): Promise<Checkpoint> => {
       this.#tables ??= await Tables.locate(query, this.#table, this.#memory.topic);
       const checkpoint = (await this.#tables.checkpoint(query)) ?? (await this.#tables.prepare(query));
@@ -114,10 +114,6 @@ class Connection implements SinkConnection {
     await this.#session
       .transaction(timeoutMs, (query) => tables.markComplete(query, at, untilMs))
       .catch((error) => codeOf(error) === UNDEFINED_TABLE || explain(error));
-  }
-
-  async finish(): Promise<void> {
-    this.#memory.bytesReport.printAll();
   }
 
   async #store(batch: SinkBatch, timeoutMs: number): Promise<boolean> {
@@ -152,29 +148,38 @@ class Connection implements SinkConnection {
   /** A sink that starts cannot tell that its position was restored without the rows, so it warns in advance. */
   async #checkIndex(query: Query): Promise<void> {
     const tables = this.#tables!;
-    const { clock, notify, upgradeWarnings } = this.#memory;
-    if (!this.#upgrades.allows("index", clock.nowMs()) || (await tables.hasUniqueIds(query))) return;
-    if (!upgradeWarnings.allows("index", clock.nowMs())) return;
+    const { clock, problems } = this.#memory;
+    if (!this.#upgrades.allows("index", clock.nowMs())) return;
+    if (await tables.hasUniqueIds(query)) return problems.clear(NEEDS_CHANGE, "index");
     const risk = "so rows are duplicated if mesh_sinks is restored without this table";
     const remedy = `CREATE UNIQUE INDEX ON ${tables.rows} (id, time)`;
-    notify("warn", `${tables.rows} has no unique index on id, ${risk}. To prevent that, run: ${remedy}`);
+    problems.raise(
+      NEEDS_CHANGE,
+      "index",
+      `${tables.rows} has no unique index on id, ${risk}. To prevent that, run: ${remedy}`,
+    );
   }
 
   /** Looks for the column that a delayed event needs, and warns if the table lacks it. */
   async #findNotBefore(query: Query): Promise<void> {
     const tables = this.#tables!;
-    const { clock, notify, upgradeWarnings } = this.#memory;
+    const { problems } = this.#memory;
     await tables.findNotBefore(query);
-    if (tables.hasNotBefore || !upgradeWarnings.allows("not_before", clock.nowMs())) return;
+    if (tables.hasNotBefore) return problems.clear(NEEDS_CHANGE, "not_before");
     const remedy = `ALTER TABLE ${tables.rows} ADD ${NOT_BEFORE_COLUMN}`;
-    notify("warn", `delayed events are stored without the time at which they are due. To keep it, run: ${remedy}`);
+    problems.raise(
+      NEEDS_CHANGE,
+      "not_before",
+      `delayed events are stored without the time at which they are due. To keep it, run: ${remedy}`,
+    );
   }
 
   /** Adds the columns that an earlier version's `mesh_sinks` lacks. If that fails, the sink goes on without them. */
   async #upgrade(timeoutMs: number): Promise<void> {
     const tables = this.#tables!;
-    const { clock, notify, upgradeWarnings } = this.#memory;
-    if (tables.isUpgraded || !this.#upgrades.allows("", clock.nowMs())) return;
+    const { clock, problems } = this.#memory;
+    if (tables.isUpgraded) return problems.clear(NEEDS_CHANGE, "complete_until");
+    if (!this.#upgrades.allows("", clock.nowMs())) return;
     try {
       await this.#session.transaction(timeoutMs, (query) => tables.upgrade(query));
       tables.isUpgraded = true;
@@ -182,9 +187,13 @@ class Connection implements SinkConnection {
       if (!UPGRADE_OBSTACLES.includes(codeOf(error))) throw error;
       // The owner may have added the columns in the meantime.
       await this.#session.transaction(timeoutMs, (query) => tables.checkpoint(query));
-      if (tables.isUpgraded || !upgradeWarnings.allows("complete_until", clock.nowMs())) return;
+      if (tables.isUpgraded) return;
       const remedy = `The sink goes on without it, until it can run this or the owner does: ${tables.upgradeStatement}`;
-      notify("warn", `the column complete_until cannot be added: ${(error as Error).message}. ${remedy}`);
+      problems.raise(
+        NEEDS_CHANGE,
+        "complete_until",
+        `the column complete_until cannot be added: ${(error as Error).message}. ${remedy}`,
+      );
     }
   }
 }

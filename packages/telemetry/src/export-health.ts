@@ -17,7 +17,6 @@ import type { ExportReport } from "./types.js";
 const MAX_WHY_CHARS = 200;
 const PATIENCE_MS = 30_000;
 
-
 /** How many spans or metric points a collector rejected from a request that it otherwise accepted, and why. */
 export interface Rejected {
   readonly count: number;
@@ -51,7 +50,7 @@ export interface ExportHealthOptions extends Pick<ExportReport, "sink" | "signal
 export class ExportHealth {
   readonly #options: ExportHealthOptions;
   #failsSinceMs: number | undefined;
-  
+
   /**
    * The cause of the failure that was last reported to the operator. Undefined if no failure has been reported since
    * the last recovery.

@@ -1,6 +1,7 @@
 /** The rows of the table of damage for the files that commands and the console use. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { processProblems } from "@meshwork/base/system";
 import { Authority, bootNode, createSecretKeyFile, LinksFile, type MeshNode, RulesFile } from "@meshwork/node";
 import { MemoryNetwork } from "@meshwork/transport";
 import { readAccess, saveAccess } from "../../../packages/cli/src/console-server/saved-access.js";
@@ -110,8 +111,7 @@ export const CONSOLE_ACCESS = row(
   { deliberate: { "a missing file": DELETED } },
 );
 
-const warn = (text: string) => process.emitWarning(text, { code: "MESH_E_DATA_DIR" });
-const peopleIn = (directory: string) => new People({ directory, wallMs: () => 1_000, warn });
+const peopleIn = (directory: string) => new People({ directory, wallMs: () => 1_000, problems: processProblems });
 
 export const CONSOLE_PEOPLE = row(
   "people.json",
@@ -122,7 +122,7 @@ export const CONSOLE_PEOPLE = row(
 
 /** The console's node knows no keeper, so all changes stay in the file. */
 async function withChanges<T>(folder: string, work: (record: ChangeRecord) => Promise<T>): Promise<T> {
-  const record = new ChangeRecord({ directory: { entries: () => [] } } as unknown as MeshNode, folder, warn);
+  const record = new ChangeRecord({ directory: { entries: () => [] } } as unknown as MeshNode, folder, processProblems);
   return work(record).finally(() => record.close());
 }
 

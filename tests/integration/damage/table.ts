@@ -9,6 +9,7 @@ import { subscribe } from "node:diagnostics_channel";
 import { cpSync, existsSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { processProblems } from "@meshwork/base/system";
 import { kindOfPath, STORED_KINDS, type StoredKind } from "@meshwork/log";
 import { LOG_CHANNEL, type LogEntry } from "@meshwork/node";
 import { expect, test, vi } from "vitest";
@@ -19,7 +20,6 @@ import * as files from "./file-rows.js";
 import { loseSales, marked, planted, row, withZeros } from "./mesh-rows.js";
 import { find, type Row, search } from "./row.js";
 import { type Answers, type Large, recordShop } from "./shop.js";
-import { processProblems } from "@meshwork/base/system";
 
 const SALES = "office/topics/shop/sales";
 const LOST = { prepare: loseSales, isOnlyCopy: true } as const;
@@ -189,7 +189,7 @@ export function testCells(cells: readonly Cell[]): void {
   /** Also returns the warnings meanwhile. */
   async function ask(row: Row, hasCopy: boolean): Promise<Asked> {
     warnings.mockClear();
-processProblems.forget();
+    processProblems.forget();
     const answers = await row.ask(work, hasCopy).catch((error: Error) => error);
     return { answers, warnings: [...warnings.mock.calls.map(([text]) => String(text)), ...logged.splice(0)] };
   }

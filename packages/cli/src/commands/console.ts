@@ -5,6 +5,7 @@
 
 import { once } from "node:events";
 import { join } from "node:path";
+import { runtimeOf } from "@meshwork/node/parts";
 import type { Command } from "commander";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { jsonEvents } from "../console-server/json-events.js";
@@ -14,6 +15,7 @@ import { withServer } from "../console-server/server-flags.js";
 import { serviceManager } from "../process/service-manager.js";
 import { type CommandContext, collect, examples, jsonOption } from "../terminal/command.js";
 import { withMeshFlags } from "../terminal/mesh-flags.js";
+import { printedProblems } from "../terminal/printed-problems.js";
 import { pairs } from "../terminal/table.js";
 
 /** The console warns if it has found no other node after this time. Seeds usually answer within a second. */
@@ -75,7 +77,9 @@ export function addConsole(program: Command, context: CommandContext): void {
         ...(isOwn && { onOpening: onShutdown }),
       });
       if (isOwn) void exitOnNodeFailure(node);
-      serviceManager(io.env, (text) => io.err(`warning: ${text}\n`)).ready(url);
+      const problems = printedProblems(io);
+      if (isOwn) runtimeOf(node).host.problems.include(problems);
+      serviceManager(io.env, problems).ready(url);
       // Listen for signals before printing the console's address, because a script may send a signal as soon as it sees
       // the address.
       const ended = isOwn ? [] : [once(io.untilInterrupted(), "abort")];

@@ -14,10 +14,14 @@ test.each([
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   const disk = { isFull: true, writes: 0 };
   const closing = new AbortController();
-  evenIfFull(() => {
-    if (disk.isFull) throw Object.assign(new Error("no space left"), { code: "ENOSPC" });
-    disk.writes++;
-  }, closing.signal);
+  evenIfFull(
+    "console.json",
+    () => {
+      if (disk.isFull) throw Object.assign(new Error("no space left"), { code: "ENOSPC" });
+      disk.writes++;
+    },
+    closing.signal,
+  );
   vi.advanceTimersByTime(10_000);
   if (isClosed) closing.abort();
   disk.isFull = false;

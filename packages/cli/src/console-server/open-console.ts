@@ -55,8 +55,8 @@ export async function openConsole(options: OpenOptions, { env, bundleUrl, node: 
   onOpening?.(close);
   try {
     const { node } = await service.start();
-    evenIfFull(() => saveAccess(nodeDir, { port, ...tokens }), closing.signal);
-    evenIfFull(() => writeConsoleFile(consoleFile, { url, ...tokens, ...ownMark() }), closing.signal);
+    evenIfFull("access.json", () => saveAccess(nodeDir, { port, ...tokens }), closing.signal);
+    evenIfFull("console.json", () => writeConsoleFile(consoleFile, { url, ...tokens, ...ownMark() }), closing.signal);
     return { node, url, token, close };
   } catch (error) {
     closing.abort();

@@ -6,8 +6,10 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { MeshError } from "@meshwork/base";
+import { processProblems } from "@meshwork/base/system";
 import { smallFileAt } from "@meshwork/log";
 import { isOfOtherUser } from "../console-client/file-owner.js";
+import { CLI_PROBLEMS } from "../problem-table.js";
 
 /** `token` allows everything, `readToken` only reads, and `telemetryToken` only sends telemetry. */
 export interface Tokens {
@@ -35,7 +37,12 @@ export function readAccess(directory: string): SavedAccess | undefined {
     return smallFileAt(path, "console-access").read(parse);
   } catch (error) {
     if (error instanceof MeshError)
-      process.emitWarning(`${error.message}, so the saved port and tokens no longer apply`, { code: error.code });
+      processProblems.raise(
+        CLI_PROBLEMS["console-access-lost"],
+        path,
+        `${error.message}, so the saved port and tokens no longer apply`,
+        { isNews: true },
+      );
     return undefined;
   }
 }

@@ -7,7 +7,8 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { MeshError } from "@meshwork/base";
 import { type MeshNode, type NodeOptions, readSwitch, startNode as startMeshNode } from "@meshwork/node";
-import { type Settings, settingsOf } from "@meshwork/node/parts";
+import { runtimeOf, type Settings, settingsOf } from "@meshwork/node/parts";
+import { CLI_PROBLEMS } from "../problem-table.js";
 import type { Beside, RunCommand } from "../terminal/command.js";
 import type { Io } from "../terminal/io.js";
 import { serveCommands } from "./command-server.js";
@@ -85,7 +86,11 @@ export async function takeCommands(node: MeshNode, isAllowed = allowsCommands(pr
     const server = await serveCommands(node, commandsLoader());
     void node.closed.then(() => server.close());
   } catch (error) {
-    process.emitWarning(`\`mesh\` commands cannot use ${node.name}: ${(error as Error).message}`, "MeshworkWarning");
+    runtimeOf(node).host.problems.raise(
+      CLI_PROBLEMS["no-control-socket"],
+      "",
+      `\`mesh\` commands cannot use ${node.name}: ${(error as Error).message}`,
+    );
   }
 }
 

@@ -3,12 +3,13 @@
  * real start.
  */
 
-import { attempt, defined, listItems, remarkOn } from "@meshwork/base";
+import { attempt, defined, listItems, type Problems, remarkOn } from "@meshwork/base";
 import { readEnvironment } from "@meshwork/node";
 import { readVariable, rowOf } from "@meshwork/node/parts";
 import { findSeeds } from "../authority/find-seeds.js";
 import { readLocalNode } from "../authority/local-nodes.js";
 import { type Choice, chooseNode } from "../authority/node-choice.js";
+import { CLI_PROBLEMS } from "../problem-table.js";
 import { type ConfigFile, readConfigFile } from "../settings/config-file.js";
 import { asCommandLine, flagOf, type Values } from "../settings/flags.js";
 import { dropWarnings, hasFlags, type LastStart, readLastStart, startOf, wasLeaf } from "../settings/last-start.js";
@@ -16,6 +17,7 @@ import { withCopies } from "../settings/service-copies.js";
 import { mergeSettings, type Setting, type Sources, withSettings } from "../settings/settings.js";
 import { withOrigin } from "../settings/with-origin.js";
 import type { Io } from "../terminal/io.js";
+import { printedProblems } from "../terminal/printed-problems.js";
 import { checkPass, checkSameNode } from "./same-node.js";
 import { ticketsOf } from "./tickets.js";
 
@@ -32,6 +34,8 @@ export interface Plan {
   readonly start: LastStart;
   /** Messages about the decisions that the command has made on the user's behalf. */
   readonly notes: readonly string[];
+  /** The problems of the settings and of the process, which the node lists once it runs. */
+  readonly problems: Problems;
 }
 
 /** A node takes at most this many seeds. */
@@ -43,10 +47,18 @@ const MAX_SEEDS = 64;
  */
 export async function planStart(given: Io, flags: Values, isCheck: boolean): Promise<Plan> {
   const named = flags.MESH_CONFIG ?? readVariable(given.env, "MESH_CONFIG");
-  return planFile(given, readConfigFile(given.cwd, named, warningsTo(given)), flags, isCheck);
+  const problems = printedProblems(given);
+  return planFile(
+    given,
+    readConfigFile(given.cwd, named, raising(problems, "doubtful-setting")),
+    flags,
+    isCheck,
+    problems,
+  );
 }
 
-const warningsTo = (io: Io) => (text: string) => io.err(`warning: ${text}\n`);
+const raising = (problems: Problems, kind: keyof typeof CLI_PROBLEMS) => (text: string) =>
+  problems.raise(CLI_PROBLEMS[kind], text, text);
 
 /** Like `planStart`, for a settings file that is already parsed. */
 export async function planFile(
@@ -54,8 +66,9 @@ export async function planFile(
   file: ConfigFile | undefined,
   flags: Values,
   isCheck: boolean,
+  problems: Problems = printedProblems(given),
 ): Promise<Plan> {
-  const warn = warningsTo(given);
+  const warn = raising(problems, "setting-dropped");
   const sources = { flags, env: given.env, cwd: given.cwd, file };
   checkSameNode(file, mergeSettings(sources));
   const first = await choose(given, sources, isCheck);
@@ -70,12 +83,18 @@ export async function planFile(
   checkPass(plan.io, plan.choice);
   const start = startOf(plan.settings, taken);
   for (const text of last === undefined ? [] : dropWarnings(last, start)) warn(text);
-  for (const text of remarksOn(plan.settings)) warn(text);
+  remarksOn(plan.settings).forEach(raising(problems, "doubtful-setting"));
   const isSet = (flag: string) => plan.settings.some(({ variable, value }) => flagOf(variable, value) === flag);
   const missing = taken?.withheld.filter((flag) => !isSet(flag)) ?? [];
   if (missing.length > 0)
     warn(`the last start with flags also had ${missing.join(" and ")}, but a node does not remember secrets`);
-  return { ...plan, file, start, notes: file === undefined ? plan.notes : [`using ${file.name}`, ...plan.notes] };
+  return {
+    ...plan,
+    file,
+    start,
+    problems,
+    notes: file === undefined ? plan.notes : [`using ${file.name}`, ...plan.notes],
+  };
 
   /**
    * Works out a second time which node to start and with which settings, now including the flags of the node's last
@@ -93,7 +112,7 @@ export async function planFile(
   }
 }
 
-type Chosen = Omit<Plan, "file" | "start">;
+type Chosen = Omit<Plan, "file" | "start" | "problems">;
 
 /**
  * Returns the mesh and type from the last start of a node in an open mesh. A start with new flags normally discards all

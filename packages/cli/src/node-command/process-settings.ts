@@ -7,6 +7,7 @@ import { defined, MeshError } from "@meshwork/base";
 import type { NodeOptions } from "@meshwork/node";
 import { settingsOf } from "@meshwork/node/parts";
 import { findConsoleIfAny } from "../console-client/console-client.js";
+import { CLI_PROBLEMS } from "../problem-table.js";
 import { saysLeaf } from "../settings/last-start.js";
 import type { Plan } from "./plan.js";
 import { backboneTicketOf } from "./tickets.js";
@@ -19,7 +20,7 @@ export interface ProcessSettings {
   readonly hasTraffic: boolean;
 }
 
-export function processSettings({ io, choice, settings }: Plan): ProcessSettings {
+export function processSettings({ io, choice, settings, problems }: Plan): ProcessSettings {
   const { env } = io;
   const values = settingsOf({}, env);
   const isLeaf = saysLeaf(env);
@@ -29,7 +30,11 @@ export function processSettings({ io, choice, settings }: Plan): ProcessSettings
   if (isLeaf && settings.some(({ origin }) => origin === "--url"))
     throw new MeshError("MESH_E_LEAF", "it sends no telemetry to a console; remove --url");
   if (values.MESH_SINK === undefined && values.MESH_SINK_URL !== undefined)
-    io.err("warning: MESH_SINK_URL has no effect, because MESH_SINK names no topic\n");
+    problems.raise(
+      CLI_PROBLEMS["doubtful-setting"],
+      "MESH_SINK_URL",
+      "MESH_SINK_URL has no effect, because MESH_SINK names no topic",
+    );
   // Send telemetry to a console if one is found. The node also runs without a console.
   const telemetry =
     !isLeaf && env.MESH_TELEMETRY_URL === undefined ? findConsoleIfAny(io, {}, "telemetryToken") : undefined;

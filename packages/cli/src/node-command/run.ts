@@ -5,9 +5,11 @@
 
 import { defined, MeshError } from "@meshwork/base";
 import { awaitHandover, type MeshNode } from "@meshwork/node";
+import { runtimeOf } from "@meshwork/node/parts";
 import { startNodeWith } from "../control/start-node.js";
 import { behave } from "../demo/index.js";
 import { FILE_OPERATION, inbox } from "../inbox/inbox.js";
+import { CLI_PROBLEMS } from "../problem-table.js";
 import { startLog } from "../process/log.js";
 import { onShutdown } from "../process/shutdown.js";
 import { watchOver } from "../process/watch-over.js";
@@ -30,10 +32,11 @@ export async function runNode(context: CommandContext, plan: Plan, isJson: boole
   // Wait until the node's previous process has exited. That process still holds the port for health probes after it has
   // released the data directory.
   if (choice.dataDir !== undefined) await awaitHandover(choice.dataDir, { untilExit: true });
-  const watchers = await watchOver(io);
+  const watchers = await watchOver(io, plan.problems);
   const node = await startNodeWith(settings.options, io.env, io).catch((error: unknown) => {
     throw explainTicket(error, choice.ticket);
   });
+  runtimeOf(node).host.problems.include(plan.problems);
   remember(node, plan);
   const hasSeeds = (choice.seeds ?? io.env.MESH_SEED_NODES ?? "").length > 0 || choice.ticket !== undefined;
   // A node with seeds normally counts as ready once it has a neighbour. A leaf is ready at once, because it never has a
@@ -51,11 +54,15 @@ export async function runNode(context: CommandContext, plan: Plan, isJson: boole
 }
 
 /** Saves the flags of this start. A failure only causes a warning, so that a node can start on a full disk. */
-function remember(node: MeshNode, { io, start }: Plan): void {
+function remember(node: MeshNode, { problems, start }: Plan): void {
   try {
     saveLastStart(node.dataDir, start);
   } catch (error) {
-    io.err(`warning: the node cannot remember the flags of this start: ${(error as Error).message}\n`);
+    problems.raise(
+      CLI_PROBLEMS["flags-not-saved"],
+      "",
+      `the node cannot remember the flags of this start: ${(error as Error).message}`,
+    );
   }
 }
 

@@ -2,6 +2,7 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { afterAll, expect, test, vi } from "vitest";
+import { printedProblems } from "../terminal/printed-problems.js";
 import { serviceManager } from "./service-manager.js";
 
 const directory = mkdtempSync(join(tmpdir(), "meshwork-notify-"));
@@ -15,7 +16,7 @@ test("systemd hears that the node is ready, alive and stopping", async () => {
   writeFileSync(join(directory, "systemd-notify"), '#!/bin/sh\necho "$NOTIFY_SOCKET $*" >> "$LOG"\n');
   chmodSync(join(directory, "systemd-notify"), 0o755);
   const warn = vi.fn();
-  const manager = serviceManager({ ...env, WATCHDOG_USEC: "200000" }, warn);
+  const manager = serviceManager({ ...env, WATCHDOG_USEC: "200000" }, printedProblems({ err: warn }));
   manager.ready("mesh1.broker.abcdef");
   await vi.waitFor(
     () => expect(sent().filter((line) => line === "/run/x WATCHDOG=1").length).toBeGreaterThan(1),
@@ -29,11 +30,11 @@ test("systemd hears that the node is ready, alive and stopping", async () => {
 
 test("without systemd-notify there is one warning, and without NOTIFY_SOCKET nothing happens", async () => {
   const warn = vi.fn();
-  const manager = serviceManager({ ...env, PATH: "/nonexistent" }, warn);
+  const manager = serviceManager({ ...env, PATH: "/nonexistent" }, printedProblems({ err: warn }));
   manager.ready("x");
   manager.stopping();
   await vi.waitFor(() => expect(warn).toHaveBeenCalledTimes(1), 60_000);
   expect(warn.mock.calls[0]?.[0]).toContain("systemd-notify");
-  serviceManager({ PATH: "/nonexistent" }, warn).ready("x");
+  serviceManager({ PATH: "/nonexistent" }, printedProblems({ err: warn })).ready("x");
   expect(warn).toHaveBeenCalledTimes(1);
 });

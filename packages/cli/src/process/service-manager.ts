@@ -7,20 +7,19 @@
  * but do not keep the process alive.
  */
 import { type ChildProcess, spawn } from "node:child_process";
+import type { Problems } from "@meshwork/base";
+import { CLI_PROBLEMS } from "../problem-table.js";
 
 const SEND_LIMIT_MS = 5_000;
 
 export function serviceManager(
   env: Readonly<Record<string, string | undefined>>,
-  warn: (text: string) => void,
+  problems: Problems,
 ): { ready(status: string): void; stopping(): void } {
   if (!env.NOTIFY_SOCKET) return { ready: () => {}, stopping: () => {} };
   let watchdog: NodeJS.Timeout | undefined;
-  let hasFailed = false;
-  const fail = (why: string) => {
-    if (!hasFailed) warn(`systemd was not told of the node's state: ${why}`);
-    hasFailed = true;
-  };
+  const fail = (why: string) =>
+    problems.raise(CLI_PROBLEMS["systemd-not-told"], "", `systemd was not told of the node's state: ${why}`);
   const send = (...args: string[]) => {
     let child: ChildProcess;
     try {
@@ -31,7 +30,8 @@ export function serviceManager(
     }
     child.once("error", (error) => fail(error.message));
     child.once("exit", (code, signal) => {
-      if (code !== 0) fail(`systemd-notify ended with ${signal ?? code}`);
+      if (code === 0) problems.clear(CLI_PROBLEMS["systemd-not-told"], "");
+      else fail(`systemd-notify ended with ${signal ?? code}`);
     });
     child.unref();
   };

@@ -1,4 +1,6 @@
 /** Reports the state of `mesh node` to HTTP health probes and to systemd. */
+
+import type { Problems } from "@meshwork/base";
 import type { MeshNode } from "@meshwork/node";
 import { readVariable } from "@meshwork/node/parts";
 import type { Io } from "../terminal/io.js";
@@ -9,11 +11,11 @@ import { serviceManager } from "./service-manager.js";
  * Starts reporting the node's state to HTTP health probes and to systemd. Call this before the node boots, so that the
  * probes get an answer during the boot.
  */
-export async function watchOver(io: Io) {
+export async function watchOver(io: Io, problems: Problems) {
   const readiness = new Readiness();
   const address = readVariable(io.env, "MESH_HEALTH");
   if (address !== undefined) await serveHealth(address, readiness.obstacle);
-  const systemd = serviceManager(io.env, (text) => io.err(`warning: ${text}\n`));
+  const systemd = serviceManager(io.env, problems);
   return {
     booted: (node: MeshNode, hasSeeds: boolean) => {
       readiness.booted(node, hasSeeds);

@@ -41,7 +41,7 @@ export async function sinkInForeground(
     else progress.line(`${line.level === "warn" ? "warning: " : ""}${line.message}`);
   };
   if (!isJson) progress.line(`copying ${topic} to ${target.label}; press Ctrl+C to stop`);
-  const report = inWords(
+  const output = inWords(
     target,
     events.clock,
     print,
@@ -50,7 +50,7 @@ export async function sinkInForeground(
   const sinks = NodeSinks.of(events);
   runtime.attach(sinks);
   await sinks
-    .run({ ...sink, mesh, signal, report, isFatal, clock: events.clock, random: Math.random })
+    .run({ ...sink, mesh, signal, ...output, isFatal, clock: events.clock, random: Math.random })
     .finally(() => progress.clear());
   if (signal.aborted) return;
   const hint = "run the command again when the node is back, or let the node run the sink with MESH_SINK";

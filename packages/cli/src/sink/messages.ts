@@ -1,13 +1,10 @@
-/** Formats a sink's reports as log messages, and limits how often a message is repeated. */
+/** Formats a sink's reports as log messages, and keeps the list of its problems. */
 
-import type { LostEvents } from "@meshwork/base";
-import { RepeatLimit } from "@meshwork/base";
+import { type LostEvents, type ProblemKind, Problems, RepeatLimit } from "@meshwork/base";
 import type { HostClock } from "@meshwork/events";
-import type { PlannedTarget, SinkReport } from "@meshwork/events/sink";
+import { type PlannedTarget, SINK_PROBLEMS, type SinkReport } from "@meshwork/events/sink";
 import { describeFailure } from "../terminal/failure.js";
 
-/** A message about a problem that persists is repeated at this interval. */
-export const REPEAT_MS = 60_000;
 /**
  * These error codes mean that no keeper answers. The sink prints its own message for them, because the original
  * messages recommend an option of `node.read()` that sinks do not have.
@@ -27,33 +24,57 @@ type Words = Pick<PlannedTarget, "noun" | "missedIn">;
 
 const count = (events: number): string => `${events.toLocaleString("en")} ${events === 1 ? "event" : "events"}`;
 
-/**
- * Returns the `report` callback for one sink, which prints the sink's reports. Progress is printed at most once every
- * `progressMs`.
- */
+/** The reports that raise a problem, each with the reports that end it. */
+const PROBLEMS: readonly (readonly [SinkReport["kind"], ProblemKind, endedBy: readonly SinkReport["kind"][]])[] = [
+  ["failed", SINK_PROBLEMS["sink-fails"], ["recovered"]],
+  ["stalled", SINK_PROBLEMS["sink-stalled"], ["progress", "caught-up", "spare"]],
+  ["lost", SINK_PROBLEMS["sink-lacks-events"], ["lost"]],
+  ["missed", SINK_PROBLEMS["sink-missed-events"], []],
+  ["rewound", SINK_PROBLEMS["sink-target-changed"], []],
+];
+
+export interface SinkOutput {
+  readonly report: (report: SinkReport) => void;
+  readonly problems: Problems;
+}
+
+/** Prints the reports and the problems of one sink. Progress is printed at most once every `progressMs`. */
 export function inWords(
   target: Words,
   clock: HostClock,
   print: (message: SinkMessage) => void,
   progressMs: number,
-): (report: SinkReport) => void {
-  const problems = new RepeatLimit(REPEAT_MS);
-  const limits: Partial<Record<SinkReport["kind"], RepeatLimit>> = {
-    progress: new RepeatLimit(progressMs),
-    failed: problems,
-    missed: problems,
-  };
-  let failure = "";
-  return (report) => {
+): SinkOutput {
+  const progresses = new RepeatLimit(progressMs);
+  /** The last report of each kind in `PROBLEMS`. Unlike the problems of a target, these problems have no subject. */
+  const reported = new Map<ProblemKind, SinkMessage>();
+  const problems = new Problems(clock, ({ kind, subject, text: message, hasEnded }) => {
+    const line = subject === "" ? reported.get(kind) : undefined;
+    if (line === undefined) print({ event: "notice", level: hasEnded ? "info" : "warn", message });
+    else if (!hasEnded) print({ ...line, message });
+  });
+  const report = (report: SinkReport): void => {
     const { kind: event, ...figures } = report;
     const message = textOf(report, target);
-    if (event === "recovered" || (event === "failed" && message !== failure)) problems.forget("failed");
-    if (event === "failed") failure = message;
-    if (limits[event]?.allows(event, clock.nowMs()) === false) return;
     const lost = report.kind === "lost" ? report.error?.lost : undefined;
-    const level = lost || ["failed", "stalled", "missed", "rewound"].includes(event) ? "warn" : "info";
-    print({ event, level, message, ...(!("error" in figures) && figures), ...(lost && { lost }) });
+    const kind = event === "lost" && !lost ? undefined : PROBLEMS.find(([raisedBy]) => raisedBy === event)?.[1];
+    const line: SinkMessage = {
+      event,
+      level: kind ? "warn" : "info",
+      message,
+      ...(!("error" in figures) && figures),
+      ...(lost && { lost }),
+    };
+    if (kind === undefined) {
+      for (const [, open, endedBy] of PROBLEMS) if (endedBy.includes(event)) problems.clear(open, "");
+      if (event !== "progress" || progresses.allows(event, clock.nowMs())) print(line);
+      return;
+    }
+    const isNews = kind.policy === "incident" || message !== reported.get(kind)?.message;
+    reported.set(kind, line);
+    problems.raise(kind, "", message, { isNews });
   };
+  return { report, problems };
 }
 
 function textOf(report: SinkReport, { noun, missedIn }: Words): string {

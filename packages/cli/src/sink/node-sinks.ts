@@ -9,8 +9,9 @@
 import { hostname } from "node:os";
 import { allSettled, isLocalTarget, within } from "@meshwork/base";
 import type { Events } from "@meshwork/events";
-import { Sink, type SinkOptions } from "@meshwork/events/sink";
+import { SINK_PROBLEMS, Sink, type SinkOptions } from "@meshwork/events/sink";
 import type { AttachedPart } from "@meshwork/node/parts";
+import type { SinkOutput } from "./messages.js";
 import type { PlannedSink } from "./targets.js";
 
 /**
@@ -27,7 +28,7 @@ interface Running {
   readonly stop: (timeoutMs: number) => Promise<void>;
 }
 
-interface RunOptions extends PlannedSink, Pick<SinkOptions, "clock" | "random" | "report" | "isFatal"> {
+interface RunOptions extends PlannedSink, SinkOutput, Pick<SinkOptions, "clock" | "random" | "isFatal"> {
   readonly mesh?: string;
   readonly signal?: AbortSignal;
 }
@@ -50,13 +51,14 @@ export class NodeSinks implements AttachedPart {
   }
 
   /** Runs a sink until the signal aborts or the node closes. */
-  async run({ topic: topicName, mesh, target, signal, ...options }: RunOptions): Promise<void> {
+  async run({ topic: topicName, mesh, target, signal, problems, ...options }: RunOptions): Promise<void> {
     if (signal?.aborted) return;
     const topic = this.#events.topic(topicName, mesh);
     const name = this.#freeName(target.label);
     const connect = target.open({
       ...{ topic, events: this.#events, clock: options.clock, sinceMs: options.sinceMs },
-      notify: (level, message) => options.report({ kind: "notice", level, message }),
+      problems,
+      inform: (message) => options.report({ kind: "notice", level: "info", message }),
     });
     const { label, ownRecord } = target;
     const identity = { label, hostName: isLocalTarget(label) ? hostname() : undefined };
@@ -70,7 +72,11 @@ export class NodeSinks implements AttachedPart {
       countMissed: (stored) => progress?.countMissed?.(stored),
       onFailing: (isFailing) => progress?.setFailing?.(isFailing),
       completeUntilMs: (stored) =>
-        progress?.completeUntilMs(stored, (message) => options.report({ kind: "notice", level: "warn", message })),
+        progress?.completeUntilMs(
+          stored,
+          (message) => problems.raise(SINK_PROBLEMS["sink-lacks-roster"], "", message),
+          () => problems.clear(SINK_PROBLEMS["sink-lacks-roster"], ""),
+        ),
     });
     const stopped = new AbortController();
     const ended = sink.run(stopped.signal).finally(() => progress?.close());
@@ -83,10 +89,14 @@ export class NodeSinks implements AttachedPart {
     const onAbort = () => void stop(STOP_MS);
     signal?.addEventListener("abort", onAbort);
     this.#running.set(name, { sink, stop });
+    // A node of an earlier version has no list of problems.
+    const unlist = this.#events.host.problems?.include(problems, name);
     try {
       await ended;
     } finally {
       this.#running.delete(name);
+      unlist?.();
+      problems.close();
       signal?.removeEventListener("abort", onAbort);
     }
   }

@@ -4,7 +4,7 @@
  */
 
 import { listItems, readMoment } from "@meshwork/base";
-import { badSinkSetting, type TargetRequest } from "@meshwork/events/sink";
+import { badSinkSetting, SINK_PROBLEMS, type TargetRequest } from "@meshwork/events/sink";
 import type { PartHost, Settings } from "@meshwork/node/parts";
 import { hasPassword } from "../settings/hide-secrets.js";
 import { zoneToReadIn } from "../terminal/moments.js";
@@ -23,14 +23,20 @@ export const sinkPart = {
   plan: async (settings: Settings, cwd = ".", env: Env = {}) =>
     settings.MESH_SINK === undefined ? undefined : { sinks: await configuredSinks(settings, cwd, env), ports: [] },
 
-  async start({ events, clock, random, report }: PartHost, plan: { readonly sinks: readonly PlannedSink[] }) {
+  async start({ events, clock, random, report, problems }: PartHost, plan: { readonly sinks: readonly PlannedSink[] }) {
     const sinks = NodeSinks.of(events);
     for (const sink of plan.sinks) {
       const print = ({ level, message }: Pick<SinkMessage, "level" | "message">): void =>
         report({ kind: "status", level, message: `sink ${sink.target.label}: ${message}` });
       sinks
-        .run({ ...sink, clock, random: random.next, report: inWords(sink.target, clock, print, PROGRESS_MS) })
-        .catch((error: Error) => print({ level: "warn", message: `it cannot start: ${error.message}` }));
+        .run({ ...sink, clock, random: random.next, ...inWords(sink.target, clock, print, PROGRESS_MS) })
+        .catch((error: Error) =>
+          problems.raise(
+            SINK_PROBLEMS["sink-not-started"],
+            sink.target.label,
+            `sink ${sink.target.label}: it cannot start: ${error.message}`,
+          ),
+        );
     }
     return sinks;
   },

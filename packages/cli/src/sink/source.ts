@@ -1,13 +1,13 @@
 /** Runs the import of `mesh source`, and prints its reports. The node ends the import before it closes. */
-import { allSettled, MeshError, RepeatLimit } from "@meshwork/base";
+import { allSettled, MeshError, Problems, RepeatLimit } from "@meshwork/base";
 import type { Events, Import, ImportReport, ImportSource } from "@meshwork/events";
+import { SINK_PROBLEMS } from "@meshwork/events/sink";
 import type { MeshNode } from "@meshwork/node";
 import { type AttachedPart, runtimeOf } from "@meshwork/node/parts";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { describeFailure } from "../terminal/failure.js";
 import { Progress } from "../terminal/progress.js";
 import { isFatal } from "./foreground.js";
-import { REPEAT_MS } from "./messages.js";
 
 const PROGRESS_MS = 5_000;
 
@@ -49,16 +49,29 @@ export async function sourceInForeground(
   const runtime = runtimeOf(node);
   const { events } = runtime;
   const progress = new Progress(io);
-  let repeats = new RepeatLimit(REPEAT_MS);
   const progresses = new RepeatLimit(io.interactive && !isJson ? 0 : PROGRESS_MS);
-  const report = (report: ImportReport): void => {
-    const [event, message, nowMs] = [report.kind, textOf(report), events.clock.nowMs()];
-    if (event === "started") repeats = new RepeatLimit(REPEAT_MS);
-    if (!(event === "progress" ? progresses.allows(event, nowMs) : repeats.allows(message, nowMs))) return;
+  const print = (event: ImportReport["kind"], message: string, messages?: number): void => {
     const level = event === "failed" || event === "notice" ? "warn" : "info";
-    if (isJson) printJson(context, { event, level, message, ...("items" in report && { messages: report.items }) });
+    if (isJson) printJson(context, { event, level, message, ...(messages !== undefined && { messages }) });
     else if (event === "progress" && io.interactive) progress.update(message);
     else progress.line(`${level === "warn" ? "warning: " : ""}${message}`);
+  };
+  const [fails, missed] = [SINK_PROBLEMS["source-fails"], SINK_PROBLEMS["source-missed-messages"]];
+  const problems = new Problems(events.clock, ({ kind, text, hasEnded }) => {
+    if (!hasEnded) print(kind === fails ? "failed" : "notice", text);
+  });
+  let previous = "";
+  const report = (report: ImportReport): void => {
+    const [event, message] = [report.kind, textOf(report)];
+    const isNews = message !== previous;
+    previous = message;
+    if (event === "notice") problems.raise(missed, message, message);
+    else if (event === "failed") problems.raise(fails, "", message, { isNews });
+    else {
+      problems.clear(fails, "");
+      const isDue = event === "progress" ? progresses.allows(event, events.clock.nowMs()) : isNews;
+      if (isDue) print(event, message, "items" in report ? report.items : undefined);
+    }
   };
   const copying = events.importInto(events.topic(topic, mesh), { source, report, isFatal });
   if (!isJson) progress.line(`copying ${source.label} to ${topic}; press Ctrl+C to stop`);
@@ -68,12 +81,16 @@ export async function sourceInForeground(
   sourcesOfNodes.set(events, sources);
   runtime.attach(sources);
   sources.running.set(copying, { closed, ended });
+  // A node of an earlier version has no list of problems.
+  const unlist = events.host.problems?.include(problems, `source ${source.label}`);
   try {
     await ended;
   } catch (error) {
     throw ofSource(error);
   } finally {
     sources.running.delete(copying);
+    unlist?.();
+    problems.close();
     progress.clear();
   }
   if (signal.aborted) return;

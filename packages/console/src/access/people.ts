@@ -13,9 +13,10 @@ import { createHash, randomBytes } from "node:crypto";
 import type { ServerResponse } from "node:http";
 import { join } from "node:path";
 import { z } from "@hono/zod-openapi";
-import { MeshError } from "@meshwork/base";
+import { MeshError, type Problems } from "@meshwork/base";
 import { type SmallFile, smallFileAt } from "@meshwork/log";
 import { foldLabel, isSiteLabel } from "@meshwork/protocol";
+import { CONSOLE_PROBLEMS } from "../problem-table.js";
 import type { Access, Person } from "../schemas/api-types.js";
 import { ConsoleError } from "../schemas/errors.js";
 import * as schemas from "../schemas/people-schemas.js";
@@ -28,7 +29,7 @@ export interface PeopleOptions {
   /** The directory of `people.json`. Without it, the console has no named tokens. */
   readonly directory: string | undefined;
   readonly wallMs: () => number;
-  readonly warn: (text: string) => void;
+  readonly problems: Problems;
 }
 
 /** The names under which the shared tokens appear in the record of changes. */
@@ -60,14 +61,18 @@ export class People {
 
   constructor(options: PeopleOptions) {
     this.#options = options;
-    const { directory, warn } = options;
+    const { directory, problems } = options;
     this.#file = directory === undefined ? undefined : smallFileAt(join(directory, "people.json"), "console-people");
     try {
       for (const token of this.#file?.read((content) => Stored.parse(content).tokens) ?? [])
         this.#credentials.set(token.digest, token);
     } catch (error) {
       if (!(error instanceof MeshError)) throw error;
-      warn(`${error.message}, so no named token is valid`);
+      problems.raise(
+        CONSOLE_PROBLEMS["console-data-lost"],
+        "people.json",
+        `${error.message}, so no named token is valid`,
+      );
     }
   }
 

@@ -14,9 +14,11 @@
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { z } from "@hono/zod-openapi";
+import type { Problems } from "@meshwork/base";
 import { type SmallFile, smallFileAt } from "@meshwork/log";
 import type { MeshNode } from "@meshwork/node";
 import { DESPITE_LOSS, keepsTopic, CHANGES_TOPIC as TOPIC } from "@meshwork/protocol";
+import { CONSOLE_PROBLEMS } from "../problem-table.js";
 import type { Change, ChangeList } from "../schemas/api-types.js";
 import * as schemas from "../schemas/people-schemas.js";
 
@@ -34,12 +36,10 @@ type Listed = ChangeList["changes"][number];
 export class ChangeRecord {
   readonly #node: MeshNode;
   readonly #file: SmallFile;
-  readonly #warn: (text: string) => void;
+  readonly #problems: Problems;
   /** The newest state of each change that is not in the topic yet, by id, oldest first. */
   readonly #unsent = new Map<string, Change>();
   #why = NO_KEEPER;
-  /** The warnings that were printed since the last time that nothing was unsent. There are three kinds. */
-  readonly #warned = new Set<string>();
   /** The round that runs or ran last, and the round that waits for it. One round serves all changes before it. */
   #round: Promise<void> = Promise.resolve();
   #nextRound: Promise<void> | undefined;
@@ -48,14 +48,18 @@ export class ChangeRecord {
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  constructor(node: MeshNode, directory: string, warn: (text: string) => void) {
+  constructor(node: MeshNode, directory: string, problems: Problems) {
     this.#node = node;
-    this.#warn = warn;
+    this.#problems = problems;
     this.#file = smallFileAt(join(directory, "unsent-changes.json"), "console-changes");
     try {
       this.#stored = this.#file.read((content) => Stored.parse(content).changes) ?? [];
     } catch (error) {
-      warn(`${(error as Error).message}, so the changes that waited there are missing from ${TOPIC}`);
+      problems.raise(
+        CONSOLE_PROBLEMS["console-data-lost"],
+        this.#file.name,
+        `${(error as Error).message}, so the changes that waited there are missing from ${TOPIC}`,
+      );
     }
     for (const change of this.#stored) this.#unsent.set(change.id, change);
     this.#retryLater();
@@ -70,7 +74,11 @@ export class ChangeRecord {
     this.#unsent.set(change.id, change);
     if (this.#unsent.size > MAX_UNSENT) {
       this.#unsent.delete(this.#unsent.keys().next().value!);
-      this.#warnOnce("full", `${MAX_UNSENT} changes wait, so the oldest ones are dropped: ${this.#why}`);
+      this.#problems.raise(
+        CONSOLE_PROBLEMS["changes-dropped"],
+        "",
+        `${MAX_UNSENT} changes wait, so the oldest ones are dropped: ${this.#why}`,
+      );
     }
     return Promise.race([this.#flush(), pause(DISK_MS, undefined, { ref: false })]);
   }
@@ -120,7 +128,7 @@ export class ChangeRecord {
       this.#nextRound = undefined;
       await this.#send();
       await this.#store();
-      if (this.size === 0) this.#warned.clear();
+      if (this.size === 0) this.#problems.clear(CONSOLE_PROBLEMS["changes-not-stored"], TOPIC);
       this.#retryLater();
     });
     this.#nextRound = this.#round;
@@ -140,18 +148,28 @@ export class ChangeRecord {
       }
     } catch (error) {
       this.#why = (error as Error).message;
-      this.#warnOnce("append", `changes wait at the console, because it cannot append to ${TOPIC}: ${this.#why}`);
+      this.#problems.raise(
+        CONSOLE_PROBLEMS["changes-not-stored"],
+        TOPIC,
+        `changes wait at the console, because it cannot append to ${TOPIC}: ${this.#why}`,
+      );
     }
   }
 
   async #store(): Promise<void> {
     const changes = [...this.#unsent.values()];
-    if (changes.length === this.#stored.length && changes.every((change, at) => change === this.#stored[at])) return;
+    const isStored =
+      changes.length === this.#stored.length && changes.every((change, at) => change === this.#stored[at]);
     try {
-      await this.#file.writeAsync({ changes });
+      if (!isStored) await this.#file.writeAsync({ changes });
       this.#stored = changes;
+      this.#problems.clear(CONSOLE_PROBLEMS["changes-not-stored"], this.#file.name);
     } catch (error) {
-      this.#warnOnce("file", `a restart would lose the changes that wait: ${(error as Error).message}`);
+      this.#problems.raise(
+        CONSOLE_PROBLEMS["changes-not-stored"],
+        this.#file.name,
+        `a restart would lose the changes that wait: ${(error as Error).message}`,
+      );
     }
   }
 
@@ -159,11 +177,6 @@ export class ChangeRecord {
     clearTimeout(this.#timer);
     if (!this.#isClosed && this.size + this.#stored.length > 0)
       this.#timer = setTimeout(() => void this.#flush(), RETRY_MS).unref();
-  }
-
-  #warnOnce(kind: "full" | "append" | "file", text: string): void {
-    if (!this.#warned.has(kind)) this.#warn(text);
-    this.#warned.add(kind);
   }
 }
 

@@ -5,6 +5,8 @@
 import { mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Problems } from "@meshwork/base";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { entryOf, FakeNode } from "../../test/fake-node.js";
 import { spanOf } from "../../test/harness.js";
@@ -17,6 +19,7 @@ const HOUR_MS = 3_600_000;
 const MAX_BYTES = 4_000_000;
 const broker = entryOf("mesh1", "broker", 2);
 const onFailure = vi.fn();
+const problems = new Problems(PROCESS_CLOCK, onFailure);
 
 let directory: string;
 let wallMs: number;
@@ -31,7 +34,7 @@ afterEach(() => {
   expect(onFailure).not.toHaveBeenCalled();
 });
 
-const open = () => new ConsoleJournal({ directory, maxBytes: MAX_BYTES, wallMs: () => wallMs, onFailure });
+const open = () => new ConsoleJournal({ directory, maxBytes: MAX_BYTES, wallMs: () => wallMs, problems });
 const traceOf = (number: number) => String(number).padStart(32, "0");
 
 /**
@@ -118,7 +121,7 @@ test("resolved alerts stay for a week, and the events of a day are found after a
 
 test("the journal of an earlier version, which held everything together, opens whole", async () => {
   for (const number of [1, 2]) {
-    const old = new Journal({ directory, maxBytes: 1e8, wallMs: () => (wallMs += 1_000), onFailure });
+    const old = new Journal({ directory, maxBytes: 1e8, wallMs: () => (wallMs += 1_000), content: "traces", problems });
     const mark = { kind: "node.dead", severity: "warn", node: broker.name, mesh: "mesh1", message: `„died“ ${number}` };
     old.append("history", { mark });
     old.append("spans", [spanOf({ traceId: traceOf(number) })]);

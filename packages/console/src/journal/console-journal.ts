@@ -7,7 +7,9 @@
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Problems } from "@meshwork/base";
 import { RECORDED_AGAIN_MS, WINDOW_MS } from "../history/history.js";
+import { CONSOLE_PROBLEMS } from "../problem-table.js";
 import { Journal, type JournalEntry, type JournalOptions } from "./journal.js";
 
 const MAX_BYTES = 200_000_000;
@@ -28,8 +30,7 @@ const SPANS_LINE = /^\{"atMs":[^,]+,"kind":"spans",/;
 export interface ConsoleJournalOptions extends Pick<JournalOptions, "directory" | "wallMs"> {
   /** The disk space that the journals of spans, history and alerts may use together. Default: 200 MB. */
   readonly maxBytes?: number;
-  /** Called when a journal cannot be written. `lost` names the data that is not stored. */
-  readonly onFailure: (lost: string, error: unknown) => void;
+  readonly problems: Problems;
 }
 
 export class ConsoleJournal {
@@ -37,19 +38,24 @@ export class ConsoleJournal {
   readonly #history: Journal;
   readonly #alerts: Journal;
 
-  constructor({ directory, maxBytes = MAX_BYTES, wallMs, onFailure }: ConsoleJournalOptions) {
+  constructor({ directory, maxBytes = MAX_BYTES, wallMs, problems }: ConsoleJournalOptions) {
     const historyDirectory = join(directory, "history");
     try {
       copyOldHistory(directory, historyDirectory);
     } catch (error) {
-      onFailure("the history of an earlier version", error);
+      problems.raise(
+        CONSOLE_PROBLEMS["console-data-lost"],
+        directory,
+        `cannot keep the history of an earlier version: ${(error as Error).message}`,
+      );
     }
     const journalOf = (path: string, share: number, lost: string, maxAgeMs?: number) =>
       new Journal({
         directory: path,
         maxBytes: share * maxBytes,
         wallMs,
-        onFailure: (error) => onFailure(lost, error),
+        content: lost,
+        problems,
         ...(maxAgeMs !== undefined && { maxAgeMs }),
       });
     this.#spans = journalOf(directory, SHARES.spans, "traces");

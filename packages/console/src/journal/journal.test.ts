@@ -1,6 +1,8 @@
 import { appendFileSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Problems } from "@meshwork/base";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
 import { afterEach, expect, test, vi } from "vitest";
 import { Journal } from "./journal.js";
 
@@ -8,8 +10,16 @@ const directory = join(mkdtempSync(join(tmpdir(), "meshwork-journal-")), "journa
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 let wallMs = 1_000_000_000;
 const onFailure = vi.fn();
+const problems = () => new Problems(PROCESS_CLOCK, ({ hasEnded }) => hasEnded || onFailure());
 const open = (more = {}) =>
-  new Journal({ directory, maxBytes: 200_000_000, wallMs: () => wallMs++, onFailure, ...more });
+  new Journal({
+    directory,
+    maxBytes: 200_000_000,
+    wallMs: () => wallMs++,
+    content: "traces",
+    problems: problems(),
+    ...more,
+  });
 const valuesOf = (journal: Journal) => [...journal.read()].map(({ value }) => value);
 
 test("what was appended is there after a restart, except a line that a crash has cut off", async () => {

@@ -13,7 +13,10 @@ import { appendFileSync, readdirSync, readFileSync, rmSync, statSync } from "nod
 import { appendFile } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
+import type { Problems } from "@meshwork/base";
+import { processProblems } from "@meshwork/base/system";
 import { makeDirectory } from "@meshwork/node";
+import { CONSOLE_PROBLEMS } from "../problem-table.js";
 
 export interface JournalOptions {
   readonly directory: string;
@@ -21,7 +24,9 @@ export interface JournalOptions {
   /** How long entries are kept. Default 24 hours. */
   readonly maxAgeMs?: number;
   readonly wallMs: () => number;
-  readonly onFailure: (error: unknown) => void;
+  /** Names the entries in messages, as in "traces". */
+  readonly content: string;
+  readonly problems: Problems;
 }
 
 /** One line of the journal: the `kind` and `value` that were passed to `append`, and the time of that call. */
@@ -57,7 +62,6 @@ export class Journal {
   #writing: Promise<void> = Promise.resolve();
   /** This timer runs from a failed write until the next attempt. While it runs, the journal stores no entries. */
   #pause: NodeJS.Timeout | undefined;
-  #hasFailed = false;
   #isClosed = false;
 
   constructor(options: JournalOptions) {
@@ -97,7 +101,8 @@ export class Journal {
     }
     const oldestMs = this.#options.wallMs() - this.#options.maxAgeMs;
     for (const path of chosen.reverse()) {
-      const warn = (why: string) => process.emitWarning(`${path} ${why}`, { code: "MESH_E_DATA_DIR" });
+      const warn = (why: string) =>
+        processProblems.raise(CONSOLE_PROBLEMS["console-data-lost"], path, `${path} ${why}`);
       for (const entry of entriesOf(path, warn)) if (entry.atMs >= oldestMs) yield entry;
     }
   }
@@ -108,7 +113,7 @@ export class Journal {
     this.#writing = this.#writing
       .then(async () => {
         await appendFile(this.#target(text.length), text, { mode: 0o600 });
-        this.#hasFailed = false;
+        this.#options.problems.clear(CONSOLE_PROBLEMS["journal-not-written"], this.#options.content);
       })
       .catch((error: unknown) => this.#fail(error));
   }
@@ -161,8 +166,12 @@ export class Journal {
   }
 
   #fail(error: unknown): void {
-    if (!this.#hasFailed) this.#options.onFailure(error);
-    this.#hasFailed = true;
+    const { problems, content } = this.#options;
+    problems.raise(
+      CONSOLE_PROBLEMS["journal-not-written"],
+      content,
+      `cannot keep ${content}: ${(error as Error).message}`,
+    );
     this.#take();
     // Start a new file, because the failed write may have left half a line.
     this.#file = "";

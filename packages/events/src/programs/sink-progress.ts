@@ -68,9 +68,9 @@ export class SinkProgress {
 
   /**
    * Returns the latest time up to which a target at this position is known to be complete, and looks for a later one.
-   * It warns once for each period in which the roster does not answer.
+   * It calls `warn` while the roster does not answer, and `onAnswer` while it does.
    */
-  completeUntilMs(stored: Position, warn: (message: string) => void): number | undefined {
+  completeUntilMs(stored: Position, warn: (message: string) => void, onAnswer?: () => void): number | undefined {
     const { clock, leaf, members } = this.#topics.host;
     if (clock.nowMs() >= this.#checkAtMs) {
       this.#checkAtMs = Number.POSITIVE_INFINITY;
@@ -78,13 +78,14 @@ export class SinkProgress {
       void this.#check(stored)
         .catch((error) => {
           // One failure is normal while nodes start.
-          if (error instanceof MeshError && error.code === "MESH_E_NO_ROSTER" && ++this.#unanswered === 2)
+          if (error instanceof MeshError && error.code === "MESH_E_NO_ROSTER" && ++this.#unanswered >= 2)
             warn(
               `the sink copies events, but cannot update complete_until: ${error.detail}. If reports need that time, run a node with --keep ${SITES_TOPIC}`,
             );
           return PAUSE_MS.afterFailure;
         })
         .then((pauseMs) => {
+          if (this.#unanswered === 0) onAnswer?.();
           this.#checkAtMs = clock.nowMs() + Math.max(pauseMs, leaf === undefined ? usualMs : RARE_PAUSE_MS);
         });
     }

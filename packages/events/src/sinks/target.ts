@@ -2,7 +2,7 @@
  * Defines the interface between a sink and its target, such as a table or a stream. A target is first planned from its
  * address (`PlanTarget`), then opened on a running node (`PlannedTarget.open`), and then connected to.
  */
-import { MeshError } from "@meshwork/base";
+import { MeshError, type Problems } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
 import type { Events } from "../events.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
@@ -153,8 +153,10 @@ export interface TargetHost {
   /** The sink begins with the events from this Unix time if the target has no position. */
   readonly sinceMs?: number | undefined;
   readonly clock: Clock;
-  /** Prints a line of the target's own. The target itself has to limit how often it calls this. */
-  readonly notify: (level: "info" | "warn", message: string) => void;
+  /** The problems of this sink, whose kinds are in `SINK_PROBLEMS`. They end with the sink. */
+  readonly problems: Problems;
+  /** Prints a line that is not a warning. */
+  readonly inform: (message: string) => void;
 }
 
 /**

@@ -1,5 +1,5 @@
 /** A simulated receiver of webhooks, and the sinks that send to it. */
-import { within } from "@meshwork/base";
+import { Problems, within } from "@meshwork/base";
 import { Sink, type SinkReport } from "../sinks/sink.js";
 import { type Post, type WebhookAnswer, webhookTarget } from "../sinks/webhook/webhook-target.js";
 import type { VirtualMesh } from "./virtual-mesh.js";
@@ -42,11 +42,11 @@ export class VirtualReceiver {
     const target = webhookTarget({ ...settings, connect: () => this.#postOf(node) });
     const [reports, ended] = [[] as SinkReport[], new AbortController()];
     const report = (each: SinkReport) => void reports.push(each);
-    const notify = (level: "info" | "warn", message: string) => report({ kind: "notice", level, message });
-    const connect = target.open({ topic, events, clock, notify });
+    const problems = new Problems(clock, ({ text }) => report({ kind: "notice", level: "warn", message: text }));
+    const connect = target.open({ topic, events, clock, problems, inform: () => {} });
     const random = this.#mesh.random.fork().next;
     const sink = new Sink({ topic, name: "sink", connect, limits: target.limits, clock, random, report });
-    const running = sink.run(ended.signal);
+    const running = sink.run(ended.signal).finally(() => problems.close());
     const stop = async (drainMs = 10_000) => {
       sink.stop();
       await within(clock, drainMs, running);

@@ -11,12 +11,12 @@
  */
 import { join } from "node:path";
 import { MeshError } from "@meshwork/base";
+import { processProblems } from "@meshwork/base/system";
 import { isDiskFault } from "../disk/bad-sectors.js";
 import type { Folder } from "../disk/folder.js";
+import { LOG_PROBLEMS } from "../problem-table.js";
 import { canonicalJson, decodeChecked, withChecksum } from "./checksum.js";
 import { COPY_SUFFIX, STORED_KINDS, type StoredKind, type StoredKindRow } from "./kinds.js";
-import { LOG_PROBLEMS } from "../problem-table.js";
-import { processProblems } from "@meshwork/base/system";
 
 const DAMAGED_SUFFIX = ".damaged";
 const SUMMARY = "a stored file was not as it had been written";
@@ -48,7 +48,7 @@ type Found<T> = Intact<T> | Damaged | { readonly state: "missing" };
 const MISSING = { state: "missing" } as const;
 
 const raiseInProcess = (error: MeshError, path: string): void =>
-processProblems.raise(LOG_PROBLEMS["small-file-damaged"], path, error, { isNews: true });
+  processProblems.raise(LOG_PROBLEMS["small-file-damaged"], path, error, { isNews: true });
 
 export class SmallFile {
   readonly folder: Folder;
@@ -212,7 +212,10 @@ export class SmallFile {
   }
 
   #tell(what: string, hint: string): void {
-    this.#warn(new MeshError("MESH_E_DATA_DIR", `${this.path} ${what}; ${hint}`, { summary: SUMMARY, hint }), this.path);
+    this.#warn(
+      new MeshError("MESH_E_DATA_DIR", `${this.path} ${what}; ${hint}`, { summary: SUMMARY, hint }),
+      this.path,
+    );
   }
 
   #isBare(name: string): boolean {

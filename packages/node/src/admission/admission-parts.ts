@@ -1,3 +1,4 @@
+import type { Problems } from "@meshwork/base";
 import type { Hello, Pass, Seed } from "@meshwork/protocol";
 import type { Transport } from "@meshwork/transport";
 import type { Swarm } from "../config/meshes.js";
@@ -7,7 +8,6 @@ import type { Identity } from "../identity/identity.js";
 import type { StoredMesh } from "../identity/stored-membership.js";
 import type { Calls } from "../messages/calls.js";
 import type { MeshAdmissions } from "./mesh-admissions.js";
-import { type Problems } from "@meshwork/base";
 
 /** The dependencies that the node passes to all its admission components. */
 export interface AdmissionParts {

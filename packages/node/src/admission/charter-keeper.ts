@@ -18,13 +18,12 @@ import {
   VOUCHER_LEAD,
 } from "@meshwork/protocol";
 import type { Swarm } from "../config/meshes.js";
-import { warnOfDisk } from "../identity/identity.js";
 import { RetriedWrite } from "../identity/retried-write.js";
 import { type StoredMesh, writeMembership } from "../identity/stored-membership.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 import type { AdmissionParts } from "./admission-parts.js";
 import { DocumentExchange } from "./document-exchange.js";
 import { RulesKeeper } from "./rules-keeper.js";
-import { NODE_PROBLEMS } from "../problem-table.js";
 
 /** How many members a node remembers as seeds for its next start. */
 const MAX_SEEDS = 8;
@@ -62,7 +61,9 @@ export class CharterKeeper {
     const lasting = "charter and pass are kept in memory until they can be written";
     this.#save = new RetriedWrite(
       () => this.#write(),
-      parts.problems, "membership.json", () => lasting,
+      parts.problems,
+      "membership.json",
+      () => lasting,
     );
     for (const { mesh } of swarms) {
       const admission = admissions.of(mesh);
@@ -131,7 +132,9 @@ export class CharterKeeper {
     const outcome = this.#parts.admissions.offer(mesh.mesh, content);
     if (outcome === "applied") this.#apply(mesh, content);
     else if (outcome === "conflict") {
-      this.#parts.problems.raise(NODE_PROBLEMS["conflicting-documents"], `${content[0] === LINKS_LEAD ? "links" : "charter"} of ${mesh.mesh}`,
+      this.#parts.problems.raise(
+        NODE_PROBLEMS["conflicting-documents"],
+        `${content[0] === LINKS_LEAD ? "links" : "charter"} of ${mesh.mesh}`,
         new MeshError(
           "MESH_E_AUTHORITY",
           `two different ${content[0] === LINKS_LEAD ? "lists of links" : "charters"} of ${mesh.mesh} have the same serial; sign a new one`,

@@ -15,12 +15,12 @@ import type { Swarm } from "../config/meshes.js";
 import type { ResolvedOptions } from "../config/options.js";
 import { readMembership, type StoredMesh, writeMembership } from "../identity/stored-membership.js";
 import { readStoredRules } from "../identity/stored-rules.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 import { Authority } from "./authority.js";
 import { hashOfSecret } from "./invitations.js";
 import { LinksFile } from "./links-file.js";
 import { type AskIssuer, redeemTicket } from "./redeem-client.js";
 import { RulesFile } from "./rules-file.js";
-import { NODE_PROBLEMS } from "../problem-table.js";
 
 /**
  * Finds the authority and this node's pass for each mesh that has an authority. Saves them in the data directory, and
@@ -30,7 +30,8 @@ export async function followAuthorities(
   options: ResolvedOptions,
   self: string,
   swarms: readonly Swarm[],
-  ask: AskIssuer, problems: Problems,
+  ask: AskIssuer,
+  problems: Problems,
 ): Promise<ReadonlyMap<string, StoredMesh>> {
   const { mesh: ownMesh, type, dataDir, tickets, authorities } = options;
   const stored = readMembership(dataDir, { repairs: true })?.meshes ?? new Map<string, StoredMesh>();

@@ -9,9 +9,9 @@
 import { isNodeId, MeshError } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
 import { MAX_ISSUERS, type SignedCharter } from "@meshwork/protocol";
+import { NODE_PROBLEMS } from "../problem-table.js";
 import type { AdmissionParts } from "./admission-parts.js";
 import { Authority } from "./authority.js";
-import { NODE_PROBLEMS } from "../problem-table.js";
 
 export class LateIssuer {
   readonly #parts: AdmissionParts;
@@ -36,8 +36,8 @@ export class LateIssuer {
    */
   joined(mesh: string, isAlone = false): void {
     const { admissions, problems } = this.#parts;
-if (!admissions.canIssue(mesh)) this.#enrol(mesh);
-else for (const path of this.#files) problems.clear(NODE_PROBLEMS["cannot-invite"], `${mesh} ${path}`);
+    if (!admissions.canIssue(mesh)) this.#enrol(mesh);
+    else for (const path of this.#files) problems.clear(NODE_PROBLEMS["cannot-invite"], `${mesh} ${path}`);
     const charter = admissions.of(mesh)?.charter;
     if (!isAlone && charter !== undefined) this.#newest.set(mesh, charter);
   }
@@ -59,13 +59,13 @@ else for (const path of this.#files) problems.clear(NODE_PROBLEMS["cannot-invite
   #enrol(mesh: string, replaced?: SignedCharter): void {
     const { identity, name, admissions, problems } = this.#parts;
     for (const path of this.#files) {
-const subject = `${mesh} ${path}`;
+      const subject = `${mesh} ${path}`;
       try {
         const authority = Authority.open(path);
         if (authority.mesh !== mesh) {
-problems.clear(NODE_PROBLEMS["cannot-invite"], subject);
-continue;
-}
+          problems.clear(NODE_PROBLEMS["cannot-invite"], subject);
+          continue;
+        }
         authority.revocations.adopt(admissions.rulesDocuments(mesh).map(({ bytes }) => bytes));
         if (replaced !== undefined) authority.adopt(replaced.bytes);
         const inForce = admissions.of(mesh)?.charter;
@@ -81,7 +81,7 @@ continue;
         // Only warn. The node tries again to become an issuer when the next neighbour joins, and the authority's file
         // may be usable by then.
         const why = `${name} cannot invite others to ${mesh}: ${textOf(error)}`;
-problems.raise(NODE_PROBLEMS["cannot-invite"], subject, new MeshError("MESH_E_AUTHORITY", why));
+        problems.raise(NODE_PROBLEMS["cannot-invite"], subject, new MeshError("MESH_E_AUTHORITY", why));
       }
     }
   }

@@ -9,7 +9,7 @@
  * The node owns this object. Each `Admission` limits its own size.
  */
 
-import { invariant, MeshError } from "@meshwork/base";
+import { invariant } from "@meshwork/base";
 import {
   Admission,
   type AdmissionMode,
@@ -333,5 +333,3 @@ function standingOf(admission: Admission, id: string, hello: Hello | undefined):
 function typeOf(hello: Hello | undefined): string | undefined {
   return hello === undefined ? undefined : parseName(hello.name)?.type;
 }
-
-

@@ -9,13 +9,13 @@ import { CloseCode, type InboundStream, type TransportEvent } from "@meshwork/tr
 import type { AdmissionControl, Handler } from "../api/types.js";
 import type { Swarm } from "../config/meshes.js";
 import type { Handlers } from "../messages/handlers.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 import { admissionControl } from "./admission-control.js";
 import type { AdmissionParts } from "./admission-parts.js";
 import { CharterKeeper } from "./charter-keeper.js";
 import { LateIssuer } from "./late-issuer.js";
 import { admissionHandlers } from "./operations.js";
 import { redeemServer } from "./redeem-server.js";
-import { NODE_PROBLEMS } from "../problem-table.js";
 
 /**
  * A starting node may have missed revocations. It therefore waits to hear from another member before it admits guests
@@ -89,15 +89,15 @@ export class NodeAdmission {
     const peer = directories.byId(peerId)?.name ?? peerId;
     const error = new MeshError(code, `${peer} refused ${name}; ${MESH_ERRORS[code].hint}`);
     if (options.onRefused === undefined) return void problems.raise(NODE_PROBLEMS["node-refused"], why, error);
-if (this.#refusals.has(code)) return;
-this.#refusals.add(code);
-options.onRefused(error);
+    if (this.#refusals.has(code)) return;
+    this.#refusals.add(code);
+    options.onRefused(error);
   }
 
   /** Called when the node has a neighbour in this mesh, which proves that the mesh admits it. */
   admitted(mesh: string): void {
     this.#refusals.clear();
-this.#parts.problems.clearWhere((kind) => kind === NODE_PROBLEMS["node-refused"]);
+    this.#parts.problems.clearWhere((kind) => kind === NODE_PROBLEMS["node-refused"]);
     this.#issuer.joined(mesh);
   }
 

@@ -8,7 +8,7 @@
  * `CharterKeeper` owns this object and ends it with `stop`. At most `MAX_PULLS` pulls run at once, and at most one push
  * for each link. The object remembers the last `MAX_ASKED` pulls and pushes, so that it does not repeat them too soon.
  */
-import { MeshError, setNewest, type Problems } from "@meshwork/base";
+import { MeshError, type Problems, setNewest } from "@meshwork/base";
 import {
   decodeRulesExchange,
   digestOfDocuments,
@@ -24,13 +24,12 @@ import {
 } from "@meshwork/protocol";
 import type { Handler } from "../api/types.js";
 import type { Swarm } from "../config/meshes.js";
-import { warnOfDisk } from "../identity/identity.js";
 import { RetriedWrite } from "../identity/retried-write.js";
 import { writeStoredRules } from "../identity/stored-rules.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 import type { AdmissionParts } from "./admission-parts.js";
 import { bringsRevocations } from "./linked-meshes.js";
 import { pushRules } from "./push-rules.js";
-import { NODE_PROBLEMS } from "../problem-table.js";
 
 /**
  * The maximum number of simultaneous requests for missing rules and revocations. Several are allowed so that one slow
@@ -68,16 +67,20 @@ export class RulesKeeper {
     const lasting = "rules and revocations are kept in memory until they can be written";
     this.#save = new RetriedWrite(
       () => this.#write(),
-      parts.problems, "rules.json", () => lasting);
-for (const mesh of parts.followed.keys()) this.#reportLoss(mesh);
-}
+      parts.problems,
+      "rules.json",
+      () => lasting,
+    );
+    for (const mesh of parts.followed.keys()) this.#reportLoss(mesh);
+  }
 
-#reportLoss(mesh: string): void {
-const { admissions, problems } = this.#parts;
-const why = `rules.json is damaged, old or missing, so this node exchanges no events of ${mesh} until a member has supplied the rules`;
-if (admissions.awaitsRules(mesh)) problems.raise(NODE_PROBLEMS["rules-lost"], mesh, new MeshError("MESH_E_DATA_DIR", why));
-else problems.clear(NODE_PROBLEMS["rules-lost"], mesh);
-}
+  #reportLoss(mesh: string): void {
+    const { admissions, problems } = this.#parts;
+    const why = `rules.json is damaged, old or missing, so this node exchanges no events of ${mesh} until a member has supplied the rules`;
+    if (admissions.awaitsRules(mesh))
+      problems.raise(NODE_PROBLEMS["rules-lost"], mesh, new MeshError("MESH_E_DATA_DIR", why));
+    else problems.clear(NODE_PROBLEMS["rules-lost"], mesh);
+  }
 
   /**
    * Saves the rules and revocations that the node received at startup, from its issuer or from the authority's files.
@@ -121,7 +124,7 @@ else problems.clear(NODE_PROBLEMS["rules-lost"], mesh);
     const rules = admissions.of(swarm.mesh)?.rules;
     if (rules !== before && rules?.serial === before?.serial) warnOfConflict(this.#parts.problems, swarm.mesh);
     if (wasWaiting) this.#reportLoss(swarm.mesh);
-if (rules !== before || wasWaiting) admissions.rulesChanged();
+    if (rules !== before || wasWaiting) admissions.rulesChanged();
     return news;
   }
 

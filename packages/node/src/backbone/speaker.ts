@@ -13,8 +13,8 @@ import type { MeshNode, NodeOptions } from "../api/types.js";
 import type { ResolvedOptions } from "../config/options.js";
 import type { Environment } from "../config/variables.js";
 import { homeTags } from "../directory/speaker-home.js";
-import { CharterNews } from "./charter-news.js";
 import { NODE_PROBLEMS } from "../problem-table.js";
+import { CharterNews } from "./charter-news.js";
 
 const CHECK_MS = 500;
 const RETRY_MS = 10_000;
@@ -68,9 +68,11 @@ export class Speaker {
     this.#starting = this.#start().then(
       () => this.#check(),
       (error: unknown) => {
-        this.#options.problems.raise(NODE_PROBLEMS["backbone-not-joined"], "",
-            error instanceof MeshError ? error : new MeshError("MESH_E_UNREACHABLE", `the backbone: ${textOf(error)}`),
-          );
+        this.#options.problems.raise(
+          NODE_PROBLEMS["backbone-not-joined"],
+          "",
+          error instanceof MeshError ? error : new MeshError("MESH_E_UNREACHABLE", `the backbone: ${textOf(error)}`),
+        );
         this.#later(RETRY_MS, () => this.#begin());
       },
     );
@@ -100,7 +102,7 @@ export class Speaker {
       Object.fromEntries(shared),
     );
     this.#options.problems.clear(NODE_PROBLEMS["backbone-not-joined"], "");
-this.#news = new CharterNews(home, this.#second, this.#homeSerial);
+    this.#news = new CharterNews(home, this.#second, this.#homeSerial);
   }
 
   #check(): void {

@@ -5,11 +5,11 @@
  * therefore never stops a node. It causes a warning, and the default applies.
  */
 import { MeshError, readQuantity } from "@meshwork/base";
+import { processProblems } from "@meshwork/base/system";
 import { publicUrl, type TelemetrySink } from "@meshwork/telemetry";
+import { NODE_PROBLEMS } from "../problem-table.js";
 import { quantityOf } from "./settings.js";
 import { type Environment, NODE_VARIABLES, type NodeVariable, readVariable } from "./variables.js";
-import { NODE_PROBLEMS } from "../problem-table.js";
-import { processProblems } from "@meshwork/base/system";
 
 /**
  * The supported values of OTEL_TRACES_SAMPLER. A sampler without `ratio` reads its ratio from OTEL_TRACES_SAMPLER_ARG.

@@ -2,14 +2,20 @@
  * Tests that `Directories` merges the directories of several meshes. The test uses real `Directory` state machines and
  * forwards their changes, as the membership protocol does.
  */
+
+import { processProblems } from "@meshwork/base/system";
 import type { Directory } from "@meshwork/protocol";
 import { expect, test, vi } from "vitest";
 import { declareDead, directoryOf, idOf, signedRecord } from "../testing/directory.js";
 import { Directories } from "./directories.js";
-import { processProblems } from "@meshwork/base/system";
 
 function over(...machines: readonly Directory[]) {
-  const directories = new Directories("n", idOf(0), new Map(machines.map((machine) => [machine.mesh, machine])), processProblems);
+  const directories = new Directories(
+    "n",
+    idOf(0),
+    new Map(machines.map((machine) => [machine.mesh, machine])),
+    processProblems,
+  );
   const carry = () => {
     for (const machine of machines) for (const change of machine.takeChanges()) directories.changed(change);
   };

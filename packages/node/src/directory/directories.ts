@@ -17,10 +17,10 @@ import {
 } from "@meshwork/protocol";
 import type { DirectoryFilter, NodeDirectory, Target } from "../api/types.js";
 import { BoundedChannel } from "../limits/bounded-channel.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 import { checkFunction, checkTarget } from "../values/arguments.js";
 import { inOwnScope } from "../values/own-scope.js";
 import { hasTags } from "./remote-directory.js";
-import { NODE_PROBLEMS } from "../problem-table.js";
 
 type Selection = Exclude<Target, string>;
 
@@ -31,7 +31,7 @@ const MAX_LISTENERS = 256;
 export class Directories implements NodeDirectory {
   readonly #node: string;
   readonly #self: string;
-readonly #problems: Problems;
+  readonly #problems: Problems;
   /** The node's own mesh. */
   readonly #mesh: string;
   readonly #byMesh: ReadonlyMap<string, Directory>;
@@ -43,7 +43,7 @@ readonly #problems: Problems;
 
   /** `node` is the node's name, for warnings. `byMesh` must start with the node's own mesh. */
   constructor(node: string, self: string, byMesh: ReadonlyMap<string, Directory>, problems: Problems) {
-this.#problems = problems;
+    this.#problems = problems;
     this.#node = node;
     this.#self = self;
     this.#byMesh = byMesh;
@@ -68,7 +68,8 @@ this.#problems = problems;
     // so that the listeners do not inherit the context of that call.
     if (this.#listeners.size > 0)
       this.#inOwnContext(() => {
-        for (const listener of this.#listeners) void inOwnScope(() => notify(this.#problems, this.#node, listener, change));
+        for (const listener of this.#listeners)
+          void inOwnScope(() => notify(this.#problems, this.#node, listener, change));
       });
     for (const channel of this.#channels) channel.push(change);
   }
@@ -218,7 +219,8 @@ function matches({ type, record }: DirectoryEntry, filter: DirectoryFilter | und
  * Calls a listener, and turns an exception or a rejection into a warning, so that the node and other listeners are
  * unaffected.
  */
-async function notify(problems: Problems,
+async function notify(
+  problems: Problems,
   node: string,
   listener: (change: DirectoryChange) => void,
   change: DirectoryChange,

@@ -37,7 +37,7 @@ export interface MdnsSocketOptions {
   /** The address to bind to. Default: the multicast group on Linux, and 0.0.0.0 on other systems. */
   readonly bind?: string;
   /** Called after each attempt to send on an interface or to receive. `why` is undefined if the step works. */
-readonly onOutcome: (step: string, why: string | undefined) => void;
+  readonly onOutcome: (step: string, why: string | undefined) => void;
 }
 
 export type Message =
@@ -50,7 +50,7 @@ export class MdnsSocket {
   readonly #mdns: multicastDns.MulticastDNS;
   #sending: Promise<void> = Promise.resolve();
   readonly #onOutcome: MdnsSocketOptions["onOutcome"];
-#deafTimer: NodeJS.Timeout | undefined;
+  #deafTimer: NodeJS.Timeout | undefined;
   /** Interfaces that could not send the last message. */
   #mute: ReadonlySet<string> = new Set();
   #failedSends = 0;
@@ -82,9 +82,9 @@ export class MdnsSocket {
     this.#mdns.on("warning", (error: NodeJS.ErrnoException) => {
       // The library's other warnings are about packets that are not DNS messages.
       if (error.syscall !== "addMembership") return;
-onOutcome("receiving", `an interface cannot receive: ${textOf(error)}`);
-clearTimeout(this.#deafTimer);
-this.#deafTimer = setTimeout(() => onOutcome("receiving", undefined), JOINED_MS).unref();
+      onOutcome("receiving", `an interface cannot receive: ${textOf(error)}`);
+      clearTimeout(this.#deafTimer);
+      this.#deafTimer = setTimeout(() => onOutcome("receiving", undefined), JOINED_MS).unref();
     });
   }
 
@@ -121,14 +121,14 @@ this.#deafTimer = setTimeout(() => onOutcome("receiving", undefined), JOINED_MS)
         this.#onOutcome(`sending on ${address}`, `${address} cannot send: ${textOf(error)}`);
       }
       for (const address of this.#mute) if (!mute.has(address)) this.#onOutcome(`sending on ${address}`, undefined);
-this.#mute = mute;
+      this.#mute = mute;
       this.#waiting--;
     });
   }
 
   close(): Promise<void> {
     clearTimeout(this.#deafTimer);
-this.#closed ??= new Promise((resolve) => this.#mdns.destroy(resolve));
+    this.#closed ??= new Promise((resolve) => this.#mdns.destroy(resolve));
     return this.#closed;
   }
 

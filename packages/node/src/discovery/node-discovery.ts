@@ -10,17 +10,16 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { allSettled, isLoopback, setNewest, timeLimit, type Problems } from "@meshwork/base";
+import { allSettled, isLoopback, type Problems, setNewest, timeLimit } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
 import { type DiscoverySetting, staysOnMachine } from "../config/discovery-settings.js";
 import { isLocalNode } from "../config/network-options.js";
-import { log } from "../logging/log.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 import { DISCOVERY_CLOSE_MS } from "../timers/stop-time.js";
 import type { Discovery, Member, Reach } from "./discovery.js";
 import { isMeshToken, meshToken, type TokenKey } from "./mesh-token.js";
 import { Publisher } from "./publisher.js";
 import type { NodeKey } from "./signed-packet.js";
-import { NODE_PROBLEMS } from "../problem-table.js";
 
 const LOOK_MS = 2_000;
 /**
@@ -76,7 +75,12 @@ export class NodeDiscovery {
     for (const setting of settings) {
       this.#start(setting, onMember).then(
         () => this.#publish(reach()),
-        (error) => problems.raise(NODE_PROBLEMS["discovery-not-started"], setting.kind, `discovery by ${setting.kind} does not work: ${textOf(error)}`),
+        (error) =>
+          problems.raise(
+            NODE_PROBLEMS["discovery-not-started"],
+            setting.kind,
+            `discovery by ${setting.kind} does not work: ${textOf(error)}`,
+          ),
       );
     }
     this.#timer = setInterval(() => this.#publish(reach()), LOOK_MS).unref();
@@ -125,7 +129,9 @@ export class NodeDiscovery {
     const { bind } = this.#options;
     const discovery = await this.#open(setting, onMember);
     if (this.#stopping.signal.aborted) return discovery.close();
-    const publisher = new Publisher(discovery, (why) => this.#report(`publishing by ${setting.kind}`, `the addresses could not be published by ${setting.kind}`, why));
+    const publisher = new Publisher(discovery, (why) =>
+      this.#report(`publishing by ${setting.kind}`, `the addresses could not be published by ${setting.kind}`, why),
+    );
     const isLocal = staysOnMachine(setting, isLocalNode(bind));
     this.#running.push({ discovery, publisher, isLocal, kind: setting.kind });
   }
@@ -189,16 +195,16 @@ export class NodeDiscovery {
   }
 
   /** Records the outcome of one step of a method. `why` is undefined if the step has succeeded. */
-#report(step: string, failure: string, why: string | undefined): void {
-if (this.#stopping.signal.aborted) return;
-if (why === undefined) this.#options.problems.clear(NODE_PROBLEMS["discovery-fails"], step);
-else this.#options.problems.raise(NODE_PROBLEMS["discovery-fails"], step, `${failure}: ${why}`);
-}
+  #report(step: string, failure: string, why: string | undefined): void {
+    if (this.#stopping.signal.aborted) return;
+    if (why === undefined) this.#options.problems.clear(NODE_PROBLEMS["discovery-fails"], step);
+    else this.#options.problems.raise(NODE_PROBLEMS["discovery-fails"], step, `${failure}: ${why}`);
+  }
 
-/** Looks up an id with one discovery method. */
+  /** Looks up an id with one discovery method. */
   async #ask(running: Running, id: string, signal: AbortSignal): Promise<Reach | undefined> {
     const { kind, discovery } = running;
-const report = (why?: string) => this.#report(`lookups by ${kind}`, `nodes cannot be looked up by ${kind}`, why);
+    const report = (why?: string) => this.#report(`lookups by ${kind}`, `nodes cannot be looked up by ${kind}`, why);
     try {
       const found = await discovery.lookUp(id, signal);
       if (!signal.aborted) report();

@@ -6,8 +6,8 @@
  * timer.
  */
 import { backOffMs } from "@meshwork/base";
-import type { Discovery, Reach } from "./discovery.js";
 import { textOf } from "@meshwork/events/values";
+import type { Discovery, Reach } from "./discovery.js";
 
 const FIRST_RETRY_MS = 2_000;
 const MAX_RETRY_MS = 300_000;
@@ -22,7 +22,7 @@ export class Publisher {
   #isStopped = false;
 
   /** After each attempt, `onOutcome` gets the reason of the failure, or undefined. */
-constructor(discovery: Discovery, onOutcome: (why: string | undefined) => void) {
+  constructor(discovery: Discovery, onOutcome: (why: string | undefined) => void) {
     this.#discovery = discovery;
     this.#onOutcome = onOutcome;
   }
@@ -51,7 +51,7 @@ constructor(discovery: Discovery, onOutcome: (why: string | undefined) => void) 
     let nextMs = this.#discovery.republishMs;
     try {
       await this.#discovery.publish(reach);
-this.#onOutcome(undefined);
+      this.#onOutcome(undefined);
       this.#failures = 0;
     } catch (error) {
       nextMs = backOffMs(FIRST_RETRY_MS, MAX_RETRY_MS, this.#failures++);

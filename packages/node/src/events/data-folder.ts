@@ -3,8 +3,8 @@ import { basename, join, relative } from "node:path";
 import { MeshError, type Problems } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
 import { DeferredFolder, type Folder, NodeFolder, syncLog, type Text } from "@meshwork/log";
-import { HOST_CLOCK } from "./clock.js";
 import { NODE_PROBLEMS } from "../problem-table.js";
+import { HOST_CLOCK } from "./clock.js";
 
 export function dataFolder(dataDir: string, directory: string, syncEveryMs: number, problems: Problems): Folder {
   // `join` returns a tree of partial strings that is four times as large as the path. Each topic keeps five folders.
@@ -15,7 +15,11 @@ export function dataFolder(dataDir: string, directory: string, syncEveryMs: numb
     return new TablesFolder(path, join(dataDir, "topics", relative("tables", directory)));
   const onFailed = (cause: unknown) => {
     const why = `a sync of ${path} has failed, so the disk may lack the events of the last ${syncEveryMs / 1_000} s`;
-    problems.raise(NODE_PROBLEMS["sync-failed"], path, new MeshError("MESH_E_DATA_DIR", `${why}: ${textOf(cause)}`, { cause }));
+    problems.raise(
+      NODE_PROBLEMS["sync-failed"],
+      path,
+      new MeshError("MESH_E_DATA_DIR", `${why}: ${textOf(cause)}`, { cause }),
+    );
   };
   return new DeferredFolder(path, { everyMs: syncEveryMs, clock: HOST_CLOCK, onFailed });
 }

@@ -4,11 +4,11 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { MeshError } from "@meshwork/base";
+import { processProblems } from "@meshwork/base/system";
 import { isRunning, type ProcessMark } from "@meshwork/telemetry/process";
+import { NODE_PROBLEMS } from "../problem-table.js";
 import { STOP_GRACE_MS } from "../timers/stop-time.js";
 import { inUse, lockOwner } from "./directory-lock.js";
-import { NODE_PROBLEMS } from "../problem-table.js";
-import { processProblems } from "@meshwork/base/system";
 
 const POLL_MS = 100;
 
@@ -34,7 +34,7 @@ export async function awaitHandover(
   if (owner === undefined) return;
   const { code, detail } = inUse(dataDir, owner);
   const waiting = new MeshError(code, `${detail}; waiting up to ${limitMs / 1_000} s for it to end`);
-processProblems.raise(NODE_PROBLEMS["directory-in-use"], dataDir, waiting, { isNews: true });
+  processProblems.raise(NODE_PROBLEMS["directory-in-use"], dataDir, waiting, { isNews: true });
   const isHeld = () => (untilExit ? isRunning(owner) : otherOwner(dataDir) !== undefined);
   const deadlineMs = performance.now() + limitMs;
   while (isHeld() && performance.now() < deadlineMs) await sleep(POLL_MS);

@@ -21,14 +21,14 @@ import { existsSync, readdirSync, rmSync } from "node:fs";
 import { access } from "node:fs/promises";
 import { join } from "node:path";
 import { allSettled, MeshError, type Problems } from "@meshwork/base";
+import { processProblems } from "@meshwork/base/system";
 import { BOUNDS_FOLDER, isUnwritable, makeDirectory, overwriteFile, RESTORING, withChecksum } from "@meshwork/log";
+import { NODE_PROBLEMS } from "../problem-table.js";
 import { takeLock } from "./directory-lock.js";
-import { RetriedWrite, diskError } from "./retried-write.js";
+import { diskError, RetriedWrite } from "./retried-write.js";
 import { privateKeyOf, publicIdOf } from "./secret-key.js";
 import { signerOf } from "./signatures.js";
 import { hasStaleBounds, storedIdentity } from "./stored-identity.js";
-import { NODE_PROBLEMS } from "../problem-table.js";
-import { processProblems } from "@meshwork/base/system";
 
 export type Identity = ReturnType<typeof loadIdentity>;
 
@@ -68,7 +68,11 @@ export function loadIdentity(dataDir: string, keyFile?: string, problems: Proble
         if (!lock.isHeld()) lock = takeLock(dataDir);
         file.write(stored.contentOf(generation));
       });
-    const later = new RetriedWrite(write, problems, path, () => (`key and generation ${generation} are kept in memory until they can be written`),
+    const later = new RetriedWrite(
+      write,
+      problems,
+      path,
+      () => `key and generation ${generation} are kept in memory until they can be written`,
     );
     try {
       write();
@@ -88,7 +92,11 @@ export function loadIdentity(dataDir: string, keyFile?: string, problems: Proble
       const found = await allSettled([access(path), access(lock.path)]);
       const isMissing = found.some((look) => look.status === "rejected" && look.reason.code === "ENOENT");
       if (isMissing && !isReleased && !later.isPending && later.run())
-        problems.raise(NODE_PROBLEMS["files-were-missing"], dataDir, diskError(`files were missing in ${dataDir}`, "the node has written them again"));
+        problems.raise(
+          NODE_PROBLEMS["files-were-missing"],
+          dataDir,
+          diskError(`files were missing in ${dataDir}`, "the node has written them again"),
+        );
     }, LOOK_MS).unref();
     return {
       /** The node's id, as 64 lower-case hex digits. */
@@ -125,7 +133,11 @@ export function loadIdentity(dataDir: string, keyFile?: string, problems: Proble
         try {
           withDataDir(dataDir, () => lock.release());
         } catch (error) {
-          problems.raise(NODE_PROBLEMS["lock-not-removed"], dataDir, diskError(error, "the lock file could not be removed"));
+          problems.raise(
+            NODE_PROBLEMS["lock-not-removed"],
+            dataDir,
+            diskError(error, "the lock file could not be removed"),
+          );
         }
       },
     };
@@ -143,5 +155,3 @@ function withDataDir<T>(dataDir: string, work: () => T): T {
     throw new MeshError("MESH_E_DATA_DIR", `${dataDir}: ${(error as Error).message}`, { cause: error });
   }
 }
-
-

@@ -3,8 +3,9 @@
  * after 5 s, after 15 s, and then every minute. The object has at most one timer. The retries stop when a write
  * succeeds or the owner calls `end`.
  */
+
+import { MeshError, type Problems } from "@meshwork/base";
 import { NODE_PROBLEMS } from "../problem-table.js";
-import { type Problems, MeshError } from "@meshwork/base";
 
 const RETRY_MS = [5_000, 15_000, 60_000] as const;
 
@@ -17,17 +18,17 @@ export function diskError(error: unknown, consequence: string): MeshError {
 export class RetriedWrite {
   readonly #write: () => void;
   readonly #problems: Problems;
-readonly #subject: string;
-readonly #consequence: () => string;
+  readonly #subject: string;
+  readonly #consequence: () => string;
   #failures = 0;
   #timer: NodeJS.Timeout | undefined;
 
   /** While the write fails, `subject` has a problem, whose message ends with `consequence`. */
-constructor(write: () => void, problems: Problems, subject: string, consequence: () => string) {
+  constructor(write: () => void, problems: Problems, subject: string, consequence: () => string) {
     this.#write = write;
     this.#problems = problems;
-this.#subject = subject;
-this.#consequence = consequence;
+    this.#subject = subject;
+    this.#consequence = consequence;
   }
 
   /** Whether a failed write waits for its next try. */
@@ -43,7 +44,7 @@ this.#consequence = consequence;
       this.#write();
       this.#failures = 0;
       this.#problems.clear(NODE_PROBLEMS["file-not-written"], this.#subject);
-return true;
+      return true;
     } catch (error) {
       const pauseMs = RETRY_MS[Math.min(this.#failures, RETRY_MS.length - 1)];
       this.#failures += 1;

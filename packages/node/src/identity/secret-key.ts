@@ -8,7 +8,7 @@
  */
 import { createPrivateKey, createPublicKey, hash, type KeyObject, randomBytes } from "node:crypto";
 import { MeshError } from "@meshwork/base";
-import { readTextFile, processProblems } from "@meshwork/base/system";
+import { processProblems, readTextFile } from "@meshwork/base/system";
 import { createFile } from "@meshwork/log";
 import { NODE_PROBLEMS } from "../problem-table.js";
 
@@ -82,7 +82,11 @@ export function readSecretKey(path: string, lastId?: string): Uint8Array {
     const repaired = neighboursOf(text).map(keyIn).find(isLast);
     if (repaired !== undefined) {
       const detail = `a bit of ${path} has flipped, and the node corrects it in memory; restore the file from a backup`;
-      processProblems.raise(NODE_PROBLEMS["key-file-damaged"], path, new MeshError("MESH_E_SECRET_KEY", detail, { summary: "the secret key file is damaged" }));
+      processProblems.raise(
+        NODE_PROBLEMS["key-file-damaged"],
+        path,
+        new MeshError("MESH_E_SECRET_KEY", detail, { summary: "the secret key file is damaged" }),
+      );
       return repaired;
     }
   }

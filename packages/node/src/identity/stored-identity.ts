@@ -16,13 +16,13 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { isNodeId, MeshError } from "@meshwork/base";
+import { processProblems } from "@meshwork/base/system";
 import { decodeChecked, type SmallFile, smallFileAt } from "@meshwork/log";
+import { NODE_PROBLEMS } from "../problem-table.js";
 import { SOCKETS_FILE } from "./last-sockets.js";
 import { hexField, readPrivateJson } from "./private-json.js";
 import { idOfKey, mintSecret, readSecretKey } from "./secret-key.js";
 import { MEMBERSHIP_FILE } from "./stored-membership.js";
-import { NODE_PROBLEMS } from "../problem-table.js";
-import { processProblems } from "@meshwork/base/system";
 
 /** Only a node that had a key can have written these files. */
 const SIGNS_OF_A_NODE = [SOCKETS_FILE, MEMBERSHIP_FILE, "generation.json"];
@@ -118,7 +118,11 @@ function mountedKey(dataDir: string, keyFile: string): StoredIdentity {
 
 function warnOfNewName(dataDir: string, why: string): void {
   const detail = `${why}. If that is a mistake, stop the node and restore its key from a backup`;
-  processProblems.raise(NODE_PROBLEMS["new-name"], dataDir, new MeshError("MESH_E_IDENTITY_CORRUPT", detail, { summary: "this node has a new name" }));
+  processProblems.raise(
+    NODE_PROBLEMS["new-name"],
+    dataDir,
+    new MeshError("MESH_E_IDENTITY_CORRUPT", detail, { summary: "this node has a new name" }),
+  );
 }
 
 /**

@@ -1,9 +1,9 @@
+import { Problems } from "@meshwork/base";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
 import type { DirectoryEntry } from "@meshwork/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { CloneWatch } from "./clone-watch.js";
 import { KnownLeaves } from "./known-leaves.js";
-import { Problems } from "@meshwork/base";
-import { PROCESS_CLOCK } from "@meshwork/base/system";
 
 const MINUTE = 60_000;
 let known: KnownLeaves;

@@ -6,10 +6,10 @@
  * Time is counted in ticks of a minute, so that a pause of this process does not count. `MemberLeaves` owns this object
  * and ends it with `stop`. A process is forgotten when it has not been connected for `FORGET_TICKS`.
  */
-import { setNewest, type Problems, MeshError } from "@meshwork/base";
+import { MeshError, type Problems, setNewest } from "@meshwork/base";
 import { type DirectoryEntry, SITE_LIMITS } from "@meshwork/protocol";
-import type { KnownLeaves } from "./known-leaves.js";
 import { NODE_PROBLEMS } from "../problem-table.js";
+import type { KnownLeaves } from "./known-leaves.js";
 
 const TICK_MS = 60_000;
 /** A home lists a dead leaf for three keep-alives, which is 30 minutes with the highest `keepAliveMs`. */
@@ -57,13 +57,13 @@ export class CloneWatch {
     this.#ticks++;
     for (const leaf of this.#known.entriesAtAllHomes()) this.#see(leaf);
     const cloned = new Set<string>();
-for (const [id, { name, processes }] of this.#leaves) {
+    for (const [id, { name, processes }] of this.#leaves) {
       for (const [nonce, { last }] of processes) if (this.#ticks - last > FORGET_TICKS) processes.delete(nonce);
       if (processes.size === 0) this.#leaves.delete(id);
-else if (haveOverlapped(processes)) cloned.add(name);
-}
-for (const name of cloned) this.#problems.raise(NODE_PROBLEMS["cloned-leaf"], name, cloneError(name));
-this.#problems.clearWhere((kind, name) => kind === NODE_PROBLEMS["cloned-leaf"] && !cloned.has(name));
+      else if (haveOverlapped(processes)) cloned.add(name);
+    }
+    for (const name of cloned) this.#problems.raise(NODE_PROBLEMS["cloned-leaf"], name, cloneError(name));
+    this.#problems.clearWhere((kind, name) => kind === NODE_PROBLEMS["cloned-leaf"] && !cloned.has(name));
     if (this.#leaves.size > 0) return;
     clearInterval(this.#timer);
     this.#timer = undefined;
@@ -76,8 +76,12 @@ this.#problems.clearWhere((kind, name) => kind === NODE_PROBLEMS["cloned-leaf"] 
 }
 
 function haveOverlapped(processes: Sightings["processes"]): boolean {
-const all = [...processes.values()];
-return all.some((one) => all.some((other) => one !== other && Math.min(one.last, other.last) - Math.max(one.first, other.first) >= OVERLAP_TICKS));
+  const all = [...processes.values()];
+  return all.some((one) =>
+    all.some(
+      (other) => one !== other && Math.min(one.last, other.last) - Math.max(one.first, other.first) >= OVERLAP_TICKS,
+    ),
+  );
 }
 
 function cloneError(name: string): MeshError {

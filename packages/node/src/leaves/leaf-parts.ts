@@ -1,4 +1,6 @@
 /** Defines the dependencies that a node passes to the code for leaves and homes. */
+
+import type { Problems } from "@meshwork/base";
 import type { Transport } from "@meshwork/transport";
 import type { MeshAdmissions } from "../admission/mesh-admissions.js";
 import type { RequestOptions } from "../api/types.js";
@@ -11,7 +13,6 @@ import type { OwnLabels } from "../mesh/own-labels.js";
 import type { PeerLiveness } from "../mesh/peer-liveness.js";
 import type { Calls } from "../messages/calls.js";
 import { outsideTraces } from "../telemetry/outside-traces.js";
-import { type Problems } from "@meshwork/base";
 
 /** A leaf and its home wait this long for each other's answers. */
 export const ANSWER_MS = 15_000;

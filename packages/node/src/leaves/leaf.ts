@@ -25,6 +25,7 @@ import { CloseCode, type TransportEvent } from "@meshwork/transport";
 import type { NodeAdmission } from "../admission/node-admission.js";
 import type { LeafStats } from "../api/stats-types.js";
 import { log } from "../logging/log.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 import { hasReadOnlyDisk } from "../stats/read-only-disk.js";
 import { sample } from "../values/sample.js";
 import { CROSS_CHECK_MS, CROSS_CHECK_RETRY_MS, crossCheckDelayMs } from "./cross-check.js";
@@ -36,7 +37,6 @@ import { LeafMembers } from "./leaf-members.js";
 import { ask, type LeafParts } from "./leaf-parts.js";
 import { presenceAt } from "./proofs.js";
 import { Uplink } from "./uplink.js";
-import { NODE_PROBLEMS } from "../problem-table.js";
 
 const HOUR_MS = 3_600_000;
 /**
@@ -91,7 +91,10 @@ export class Leaf {
 
   start(seeds: readonly Seed[]): void {
     if (this.#parts.transport.binding === "npm")
-      this.#warnOfCost(NODE_PROBLEMS["leaf-without-library"], "without the native library, it uses over ten times as much data while idle");
+      this.#warnOfCost(
+        NODE_PROBLEMS["leaf-without-library"],
+        "without the native library, it uses over ten times as much data while idle",
+      );
     this.#withFile(() => this.#file.restore(this.#choice));
     const hasRunBefore = this.#choice.ids.length > 0;
     if (hasRunBefore)
@@ -213,7 +216,7 @@ export class Leaf {
     const peer = transport.peer(id);
     log("info", name, () => `the home of this leaf is ${peer?.hello?.name}`);
     if (peer?.isQuiet) this.#parts.problems.clear(NODE_PROBLEMS["outdated-home"], "");
-else
+    else
       this.#warnOfCost(
         NODE_PROBLEMS["outdated-home"],
         `its home ${peer?.hello?.name} runs an earlier version; until the leaf has moved to an upgraded keeper, it uses up to 440 MB a month while idle, and other nodes cannot list or call it`,
@@ -294,9 +297,11 @@ else
   #withFile(work: () => void): void {
     try {
       work();
-this.#parts.problems.clear(NODE_PROBLEMS["file-not-written"], "homes.json");
+      this.#parts.problems.clear(NODE_PROBLEMS["file-not-written"], "homes.json");
     } catch (error) {
-      this.#parts.problems.raise(NODE_PROBLEMS["file-not-written"], "homes.json",
+      this.#parts.problems.raise(
+        NODE_PROBLEMS["file-not-written"],
+        "homes.json",
         new MeshError("MESH_E_DATA_DIR", `the leaf goes on without its stored list of keepers: ${textOf(error)}`),
       );
     }

@@ -1,12 +1,5 @@
-/**
- * The part of a full member that serves leaves. It sends leaves the list of keepers, acts as their home, reports them
- * to the roster, and sends requests to them.
- *
- * `NodeRuntime` owns this object and ends it with `stop`.
- */
-import { MeshError } from "@meshwork/base";
 import type { EventsHost } from "@meshwork/events";
-import { type DirectoryChange, type DirectoryEntry, LEAF_OPERATIONS } from "@meshwork/protocol";
+import { type DirectoryChange, LEAF_OPERATIONS } from "@meshwork/protocol";
 import type { Handler } from "../api/types.js";
 import type { Handlers } from "../messages/handlers.js";
 import type { ByteStreams } from "../streams/byte-streams.js";
@@ -29,7 +22,7 @@ export class MemberLeaves {
 
   constructor(parts: LeafParts) {
     this.#parts = parts;
-this.#clones = new CloneWatch(this.#known, parts.problems);
+    this.#clones = new CloneWatch(this.#known, parts.problems);
     this.home = new Home(parts, this.#known);
     this.calls = new LeafCalls(parts, this.#known, this.home);
   }
@@ -101,5 +94,3 @@ this.#clones = new CloneWatch(this.#known, parts.problems);
     this.home.stop();
   }
 }
-
-

@@ -11,6 +11,7 @@ import type { LinkedPeer, Transport } from "@meshwork/transport";
 import { type Attributes, context, SpanKind, SpanStatusCode, trace } from "@opentelemetry/api";
 import type { Handler, IncomingRequest } from "../api/types.js";
 import type { Directories } from "../directory/directories.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 import { BusyTime } from "../telemetry/busy-time.js";
 import { notOffered } from "../values/not-offered.js";
 import { inOwnScope } from "../values/own-scope.js";
@@ -19,7 +20,6 @@ import { NOT_TOLD, tellsGuests } from "../values/told-to-guests.js";
 import type { Handlers } from "./handlers.js";
 import { HELD_FROM_MS } from "./request-client.js";
 import type { HandlerRun } from "./running-handlers.js";
-import { NODE_PROBLEMS } from "../problem-table.js";
 
 /** Callers see at most this much of an error's message, and never its stack. */
 const MAX_ERROR_CHARS = 512;
@@ -147,8 +147,11 @@ export class HandlerRunner {
     if (failure.outcome === "handler_failed") this.#options.onFailed(operation, from, error);
     // Warn this node's operator, because the sender of a one-way message is not told of the failure.
     if (!expectsReply)
-      this.#options.problems.raise(NODE_PROBLEMS["handler-failed"], operation,
-        new MeshError("MESH_E_HANDLER_FAILED", `${this.#options.node}: ${operation}: ${failure.message}`), { thrown: error },
+      this.#options.problems.raise(
+        NODE_PROBLEMS["handler-failed"],
+        operation,
+        new MeshError("MESH_E_HANDLER_FAILED", `${this.#options.node}: ${operation}: ${failure.message}`),
+        { thrown: error },
       );
     return failure;
   }
@@ -221,7 +224,11 @@ function toldToGuest(operation: string, outcome: ReplyOutcome): ReplyOutcome {
   return isError && !isTold ? { ...outcome, message: NOT_TOLD } : outcome;
 }
 
-function outcomeOf(options: HandlerRunnerOptions, { message, run, expectsReply }: HandlerCall, returned: unknown): ReplyOutcome {
+function outcomeOf(
+  options: HandlerRunnerOptions,
+  { message, run, expectsReply }: HandlerCall,
+  returned: unknown,
+): ReplyOutcome {
   if (run.abortReason !== undefined) return abortedOutcome(run.abortReason);
   if (!expectsReply) return { outcome: "ok" };
   warnOfDropped(options, message.operation, returned);

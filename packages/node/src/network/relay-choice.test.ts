@@ -1,6 +1,6 @@
+import { processProblems } from "@meshwork/base/system";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { RelayChoice } from "./relay-choice.js";
-import { processProblems } from "@meshwork/base/system";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -8,7 +8,8 @@ afterEach(() => void vi.useRealTimers());
 function choice(options = {}) {
   const state = { seeds: [], members: [], isAllowed: true, home: undefined, set: [], changes: 0, dead: [] };
   const relays = new RelayChoice({
-    node: "n", problems: processProblems,
+    node: "n",
+    problems: processProblems,
     configured: undefined,
     own: () => new Map(),
     ofSeeds: () => state.seeds,

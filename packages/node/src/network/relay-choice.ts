@@ -6,13 +6,13 @@
  * `NodeNetwork` owns this object, and regularly calls `look` to update the choice.
  */
 
+import type { Problems } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
 import { relayUrl } from "@meshwork/protocol";
 import type { LinkNetwork } from "@meshwork/transport";
 import { log } from "../logging/log.js";
-import { RelayHealth } from "./relay-health.js";
 import { NODE_PROBLEMS } from "../problem-table.js";
-import { type Problems } from "@meshwork/base";
+import { RelayHealth } from "./relay-health.js";
 
 /** A node uses at most three relays: its home relay, through which peers reach it, and two fallbacks. */
 const MAX_RELAYS = 3;
@@ -97,13 +97,17 @@ export class RelayChoice {
     const relays = isAllowed() ? this.#choose() : [];
     const used = relays.join();
     if (used === "") problems.clear(NODE_PROBLEMS["relays-not-set"], "");
-if (used !== this.#used) {
+    if (used !== this.#used) {
       this.#used = used;
       log("info", node, () => (used === "" ? "uses no relay" : `uses ${relays.length} relays: ${relays.join(", ")}`));
-      network.setRelays(relays, own()).then(() => problems.clear(NODE_PROBLEMS["relays-not-set"], ""), (error) => {
-        this.#used = "";
-        if (!this.#isStopped) problems.raise(NODE_PROBLEMS["relays-not-set"], "", `the relays could not be set: ${textOf(error)}`);
-      });
+      network.setRelays(relays, own()).then(
+        () => problems.clear(NODE_PROBLEMS["relays-not-set"], ""),
+        (error) => {
+          this.#used = "";
+          if (!this.#isStopped)
+            problems.raise(NODE_PROBLEMS["relays-not-set"], "", `the relays could not be set: ${textOf(error)}`);
+        },
+      );
     }
     // The node publishes the URL of its home relay, through which peers reach it. Normally, iroh chooses that relay. A
     // node that runs a relay itself always uses its own relay, so it need not wait for iroh's choice.

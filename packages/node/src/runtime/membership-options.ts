@@ -8,11 +8,11 @@ import { VERSION } from "../api/version.js";
 import type { Swarm } from "../config/meshes.js";
 import { neighborRole } from "../mesh/gossip-driver.js";
 import type { OwnLabels } from "../mesh/own-labels.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 import type { ProcessLoad } from "../stats/load-sampler.js";
 import { totals } from "../stats/node-stats.js";
 import type { NodeComponents } from "./node-components.js";
 import type { NodeNetwork } from "./node-network.js";
-import { NODE_PROBLEMS } from "../problem-table.js";
 
 /** The changing state that a node publishes in its record. `MeshMember` provides it. */
 interface MemberState {
@@ -37,9 +37,13 @@ export function membershipOptions(
     // so warn the operator.
     unpublishable: (error: unknown) => {
       if (!(error instanceof MeshError)) throw error;
-      problems.raise(NODE_PROBLEMS["record-too-large"], "", new MeshError(error.code, `${name}: ${error.detail}`, { cause: error }));
+      problems.raise(
+        NODE_PROBLEMS["record-too-large"],
+        "",
+        new MeshError(error.code, `${name}: ${error.detail}`, { cause: error }),
+      );
     },
-onSigned: () => problems.clear(NODE_PROBLEMS["record-too-large"], ""),
+    onSigned: () => problems.clear(NODE_PROBLEMS["record-too-large"], ""),
   };
   return ({ mesh, role }) => {
     const admission = admissions.of(mesh);

@@ -180,7 +180,8 @@ export class NodeNetwork {
     // node observes.
     const mayUseRelaysOf = (name: string) => settings.allowOpen || admissions.modeOf(name) === "closed";
     this.#relays = new RelayChoice({
-      node: name, problems: this.#parts.problems,
+      node: name,
+      problems: this.#parts.problems,
       network,
       configured: settings.relays,
       onHomeChanged,

@@ -69,6 +69,7 @@ import { HandlerRunner } from "../messages/handler-runner.js";
 import { Handlers } from "../messages/handlers.js";
 import { MessageServer } from "../messages/message-server.js";
 import { RequestServer } from "../messages/request-server.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 import { type ProfileOptions, profileHandler, profileOf } from "../profile/profile-operation.js";
 import { PROFILE_OPERATION } from "../profile/profile-wire.js";
 import { PUBLISH_OPERATION, Topics } from "../pubsub/topics.js";
@@ -93,7 +94,6 @@ import { MeshMember } from "./mesh-member.js";
 import type { NodeComponents } from "./node-components.js";
 import type { AttachedPart, NodePart, PartRuntime, RealHost } from "./part.js";
 import { createPartHost } from "./part-host.js";
-import { NODE_PROBLEMS } from "../problem-table.js";
 
 const LOAD_SAMPLE_INTERVAL_MS = 10_000;
 
@@ -190,7 +190,8 @@ export class NodeRuntime implements MeshNode, PartRuntime {
 
     // Create the servers for incoming calls.
     const incoming = {
-      node: name, problems: components.problems,
+      node: name,
+      problems: components.problems,
       transport,
       telemetry,
       directories,

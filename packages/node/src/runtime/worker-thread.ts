@@ -6,10 +6,10 @@
  */
 import { isMainThread } from "node:worker_threads";
 import { MESH_ERRORS, MeshError } from "@meshwork/base";
+import { processProblems } from "@meshwork/base/system";
 import type { LinkEndpoint } from "@meshwork/transport";
 import type { Identity } from "../identity/identity.js";
 import { NODE_PROBLEMS } from "../problem-table.js";
-import { processProblems } from "@meshwork/base/system";
 
 const identities = new Set<Identity>();
 let isWatching = false;
@@ -20,7 +20,11 @@ let isWatching = false;
  */
 export function warnInWorkerThread(binding: LinkEndpoint["binding"]): void {
   if (isMainThread || binding !== "npm") return;
-  processProblems.raise(NODE_PROBLEMS["unsafe-worker-thread"], "", new MeshError("MESH_E_WORKER_THREAD", MESH_ERRORS.MESH_E_WORKER_THREAD.hint));
+  processProblems.raise(
+    NODE_PROBLEMS["unsafe-worker-thread"],
+    "",
+    new MeshError("MESH_E_WORKER_THREAD", MESH_ERRORS.MESH_E_WORKER_THREAD.hint),
+  );
 }
 
 /**

@@ -24,12 +24,12 @@ import type { Callee } from "../messages/calls.js";
 import type { HandlerRunner, HandlerRunnerOptions, ReplyOutcome } from "../messages/handler-runner.js";
 import { Handlers } from "../messages/handlers.js";
 import { asMeshError } from "../messages/request-client.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 import { deadlineOf, within } from "../timers/shared-timer.js";
 import type { CallLimits } from "../values/arguments.js";
 import { codeOfReply, notOffered } from "../values/not-offered.js";
 import { BUFFER_BYTES, ByteStream, isRefusal } from "./byte-stream.js";
 import { OpenStreams } from "./open-streams.js";
-import { NODE_PROBLEMS } from "../problem-table.js";
 
 const OPENING_ID = 1;
 /**
@@ -343,7 +343,8 @@ function reportLateWrites(stream: ByteStream, operation: string, { node, problem
   const reporting = (method: typeof write | typeof end) =>
     function (this: ByteStream, ...given: unknown[]): unknown {
       const why = `${node}: ${operation}: the handler wrote to its stream after its promise had resolved, so the caller missed it; await the work`;
-      if (given.length > 0) problems.raise(NODE_PROBLEMS["late-stream-write"], operation, new MeshError("MESH_E_HANDLER_FAILED", why));
+      if (given.length > 0)
+        problems.raise(NODE_PROBLEMS["late-stream-write"], operation, new MeshError("MESH_E_HANDLER_FAILED", why));
       return Reflect.apply(method, this, given);
     };
   Object.assign(stream, { write: reporting(write), end: reporting(end) });

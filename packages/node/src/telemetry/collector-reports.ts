@@ -18,8 +18,11 @@ const SETTINGS: Readonly<Record<string, { readonly url: string; readonly key: st
 export function reportCollector(problems: Problems, report: ExportReport): void {
   const { url, signal, works, why } = report;
   const [kind, subject] = [NODE_PROBLEMS["collector-fails"], `${signal} for ${url}`];
-if (works) problems.clear(kind, subject);
-else problems.raise(kind, subject, new MeshError(kind.code, `${subject}: ${why}; ${adviceFor(report)}`), { isNews: true });
+  if (works) problems.clear(kind, subject);
+  else
+    problems.raise(kind, subject, new MeshError(kind.code, `${subject}: ${why}; ${adviceFor(report)}`), {
+      isNews: true,
+    });
 }
 
 function adviceFor({ sink, signal, status }: ExportReport): string {

@@ -1,9 +1,9 @@
+import { processProblems } from "@meshwork/base/system";
 import type { DirectoryEntry } from "@meshwork/protocol";
 import type { Telemetry } from "@meshwork/telemetry";
 import { expect, test } from "vitest";
 import type { Directories } from "../directory/directories.js";
 import { NodeReports } from "./node-reports.js";
-import { processProblems } from "@meshwork/base/system";
 
 /** Creates a `NodeReports` with fake telemetry, which passes each span to `onSpan`. */
 function reporting(onSpan: (name: string, attributes: object) => unknown): NodeReports {

@@ -19,14 +19,14 @@ export class NodeReports {
   readonly #telemetry: Telemetry;
   readonly #node: string;
   readonly #directories: Directories;
-readonly #problems: Problems;
+  readonly #problems: Problems;
   readonly #members = new LineLimit((line) => log("info", this.#node, () => line));
   /** The addresses and the relay that the node published last. */
   #addresses: readonly string[] | undefined;
   #relayUrl: string | undefined;
 
   constructor(telemetry: Telemetry, node: string, directories: Directories, problems: Problems) {
-this.#problems = problems;
+    this.#problems = problems;
     this.#telemetry = telemetry;
     this.#node = node;
     this.#directories = directories;
@@ -72,7 +72,11 @@ this.#problems = problems;
 
   seedGivenUp(seed: Seed, attempts: number, reason: string): void {
     const isAlone = this.#directories.entries().every(({ name }) => name === this.#node);
-this.#problems.raise(NODE_PROBLEMS[isAlone ? "no-seed-answers" : "seed-given-up"], formatSeed(seed), `seed ${formatSeed(seed)}: ${attempts} attempts failed: ${reason}`);
+    this.#problems.raise(
+      NODE_PROBLEMS[isAlone ? "no-seed-answers" : "seed-given-up"],
+      formatSeed(seed),
+      `seed ${formatSeed(seed)}: ${attempts} attempts failed: ${reason}`,
+    );
     this.#event(SPAN.seedGiveup, { [ATTR.seed]: formatSeed(seed), [ATTR.attempt]: attempts }, reason);
   }
 
@@ -106,7 +110,7 @@ this.#problems.raise(NODE_PROBLEMS[isAlone ? "no-seed-answers" : "seed-given-up"
   changed(change: DirectoryChange, isBack: boolean): void {
     if (change.kind === "lagged") return;
     const { id, name, mesh } = change.entry;
-if (change.kind === "joined") this.#problems.clearWhere((kind) => kind === NODE_PROBLEMS["no-seed-answers"]);
+    if (change.kind === "joined") this.#problems.clearWhere((kind) => kind === NODE_PROBLEMS["no-seed-answers"]);
     if (change.kind !== "updated") {
       const isRoutine = change.kind === "suspected" || change.kind === "refuted";
       if (isRoutine) log("debug", this.#node, () => `${name}: ${change.kind}`);
@@ -158,7 +162,8 @@ if (change.kind === "joined") this.#problems.clearWhere((kind) => kind === NODE_
    */
   reachableAt(bound: readonly string[], advertised: readonly string[], isOpen: boolean): void {
     const isLocal = bound.every(isLoopback);
-    if (!isLocal && isOpen) this.#problems.raise(NODE_PROBLEMS["open-mesh"], "", new MeshError("MESH_E_OPEN_MESH", this.#node));
+    if (!isLocal && isOpen)
+      this.#problems.raise(NODE_PROBLEMS["open-mesh"], "", new MeshError("MESH_E_OPEN_MESH", this.#node));
     // Warn if the node advertises an external address but listens only on loopback. This mistake is common in
     // containers with a published port, and nobody could reach the node.
     const outward = advertised.find(

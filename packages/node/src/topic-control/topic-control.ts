@@ -3,16 +3,16 @@
  * the node, so it has that node's rights, and a command can run it inside a node of an earlier version.
  */
 import { MeshError } from "@meshwork/base";
+import { processProblems } from "@meshwork/base/system";
 import { describe } from "@meshwork/events/values";
 import type { FailedChoice, TopicControl } from "../api/types.js";
+import { NODE_PROBLEMS } from "../problem-table.js";
 import { completenessOf, untilComplete } from "./delivery.js";
 import { notKept, refusal, type TopicAt } from "./keepers.js";
 import { acceptLoss } from "./losses.js";
 import { applyRepair, consumerFor, failedOf } from "./repairs.js";
 import { surveyOf } from "./report.js";
 import { rewindWarnings } from "./rewind-warnings.js";
-import { NODE_PROBLEMS } from "../problem-table.js";
-import { processProblems } from "@meshwork/base/system";
 
 /** `checkOpen` throws if the node has closed. */
 export function topicControl(topic: TopicAt, checkOpen: () => void = () => {}): TopicControl {

@@ -1,7 +1,7 @@
 /** Warns about unknown options and environment variables. A misspelt name would otherwise be silently ignored. */
 import { MeshError, nearestWord } from "@meshwork/base";
-import { NODE_PROBLEMS } from "../problem-table.js";
 import { processProblems } from "@meshwork/base/system";
+import { NODE_PROBLEMS } from "../problem-table.js";
 
 /** Strips the common prefix, which would make all variables look similar. */
 const withoutPrefix = (name: string): string => name.replace(/^MESH_/, "");

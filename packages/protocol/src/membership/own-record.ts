@@ -153,8 +153,8 @@ export class OwnRecord {
     this.publication.published(nowMs);
     try {
       const signed = signRecord(record, sign);
-this.#options.onSigned?.();
-return signed;
+      this.#options.onSigned?.();
+      return signed;
     } catch (error) {
       unpublishable(error);
       return undefined;

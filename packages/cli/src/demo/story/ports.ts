@@ -1,5 +1,7 @@
 /** Opens the HTTP, MQTT and Kafka ports of a demo site on loopback, and writes the lines that a visitor can paste. */
 import type { MeshNode } from "@meshwork/node";
+import { runtimeOf } from "@meshwork/node/parts";
+import { CLI_PROBLEMS } from "../../problem-table.js";
 import { SALES_TOPIC, type StorySite } from "./sites.js";
 
 const HOST = "127.0.0.1";
@@ -30,7 +32,11 @@ export async function openPorts(node: MeshNode, { key, label }: StorySite): Prom
       lines.push({ protocol, command: await commandOf(port!) });
       return port;
     } catch (error) {
-      process.emitWarning(`${label} cannot serve ${protocol}: ${(error as Error).message}`, "MeshworkWarning");
+      runtimeOf(node).host.problems.raise(
+        CLI_PROBLEMS["demo-port-closed"],
+        protocol,
+        `${label} cannot serve ${protocol}: ${(error as Error).message}`,
+      );
       return undefined;
     }
   };

@@ -10,11 +10,12 @@
  * @module @meshwork/events/webhook
  */
 import { createHash } from "node:crypto";
-import { MeshError, RepeatLimit, unlessAborted, withTimeout } from "@meshwork/base";
+import { MeshError, unlessAborted, withTimeout } from "@meshwork/base";
 import { jobOf } from "../../groups/jobs.js";
 import type { LeaderJob } from "../../groups/source.js";
 import { WEBHOOK_PREFIX } from "../../groups/webhook-name.js";
 import type { SentEvent, WebhookLedger } from "../../programs/webhook-ledger.js";
+import { SINK_PROBLEMS } from "../sink-problems.js";
 import {
   type Checkpoint,
   type PlannedTarget,
@@ -36,7 +37,6 @@ const SINGLE = { events: 1, lingerMs: 0 };
 const BATCH = { events: 1_000, bytes: 256 * 1024 };
 /** A request ends this long before the deadline of the sink's call, which would also end the lease. */
 const RESERVE_MS = 2_000;
-const WARN_EVERY_MS = 60_000;
 /** An idle sink connects to its receiver at this interval. */
 const PROBE_MS = 60_000;
 
@@ -66,7 +66,6 @@ interface Refusals {
   lettersInRow: number;
   /** The event that is being tried again although it was refused, and the time of its first refusal. */
   doubted: { readonly id: string; readonly sinceMs: number } | undefined;
-  readonly warnings: RepeatLimit;
 }
 
 export function webhookTarget(settings: WebhookSettings): PlannedTarget {
@@ -77,10 +76,11 @@ export function webhookTarget(settings: WebhookSettings): PlannedTarget {
     limits: isBatched ? BATCH : SINGLE,
     open: (host) => {
       const { events, topic, sinceMs } = host;
-      const refusals = { lettersInRow: 0, doubted: undefined, warnings: new RepeatLimit(WARN_EVERY_MS) };
+      const refusals = { lettersInRow: 0, doubted: undefined };
       const onNeighbour = (other: string) =>
-        host.notify(
-          "warn",
+        host.problems.raise(
+          SINK_PROBLEMS["webhook-begins-anew"],
+          other,
           `${name} is new and begins with the first event, although ${other} has sent events to the same host. If only the address has changed, stop the sink, and end the address with #${other.slice(WEBHOOK_PREFIX.length)}`,
         );
       return async (signal) => {
@@ -159,7 +159,12 @@ class Connection implements SinkConnection {
     if (retry === undefined || !this.#ledger.isCurrent) return;
     const { job, event } = retry;
     const refusal = event && (await this.#send([event], timeoutMs));
-    if (event === undefined) this.#warn(`the event ${job.id} cannot be sent again, because its topic has deleted it`);
+    if (event === undefined)
+      this.#host.problems.raise(
+        SINK_PROBLEMS["sink-event-refused"],
+        "retries",
+        `the event ${job.id} cannot be sent again, because its topic has deleted it`,
+      );
     if (refusal !== undefined) await this.#deadLetter(job, refusal);
     await this.#ledger.settle(retry);
   }
@@ -224,12 +229,10 @@ class Connection implements SinkConnection {
   async #deadLetter(job: LeaderJob, answer: WebhookAnswer): Promise<void> {
     await this.#ledger.deadLetter(job, errorOf(answer));
     const [topic, { name }] = [this.#host.topic.name, this.#settings];
-    this.#warn(
+    this.#host.problems.raise(
+      SINK_PROBLEMS["sink-event-refused"],
+      "dead letters",
       `the receiver answered ${answer.status}, so the event ${job.id} is a dead letter; mesh groups failed ${topic} ${name} lists all of them, and mesh groups retry ${topic} ${name} sends them again`,
     );
-  }
-
-  #warn(message: string): void {
-    if (this.#refusals.warnings.allows("", this.#host.clock.nowMs())) this.#host.notify("warn", message);
   }
 }

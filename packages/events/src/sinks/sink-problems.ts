@@ -1,0 +1,100 @@
+/** The kinds of problems of sinks and sources, whatever they are connected to. */
+import { problemKinds } from "@meshwork/base";
+
+export const SINK_PROBLEMS = problemKinds({
+  "sink-not-started": {
+    policy: "mistake",
+    channel: "status",
+    code: "MESH_E_SINK",
+    severity: "warning",
+    meaning: "A sink of `MESH_SINK` could not start.",
+    advice: "Correct its topic or its address in `MESH_SINK`, and restart the node.",
+  },
+  "sink-fails": {
+    policy: "condition",
+    code: "MESH_E_SINK",
+    severity: "warning",
+    alert: "M037",
+    meaning: "A sink cannot store events in its target, or cannot read its topic. It keeps trying.",
+    advice: "Check that the target and a keeper run, and follow the hint in the message.",
+    ends: "the sink works again",
+  },
+  "sink-stalled": {
+    policy: "condition",
+    code: "MESH_E_SINK",
+    severity: "warning",
+    meaning: "A sink cannot get the history of its topic.",
+    advice: "Start the topic's keepers, and check their archive.",
+    ends: "the sink stores events again, or has caught up",
+  },
+  "sink-lacks-events": {
+    policy: "condition",
+    code: "MESH_E_SINK",
+    severity: "warning",
+    meaning: "The keepers have lost events that a sink has not copied.",
+    advice: "Restore the events from a backup, or give them up with `mesh accept-loss TOPIC`.",
+    ends: "the events are back, or have been given up",
+  },
+  "sink-lacks-roster": {
+    policy: "condition",
+    code: "MESH_E_NO_ROSTER",
+    severity: "warning",
+    meaning: "A sink copies events, but cannot update `complete_until`, because no keeper of the roster answers.",
+    advice: "Run a node that keeps the topic which the message names.",
+    ends: "the roster answers",
+  },
+  "sink-target-needs-change": {
+    policy: "condition",
+    code: "MESH_E_SINK",
+    severity: "warning",
+    meaning:
+      "A sink works, but its target lacks an index, a column or a setting, or has a file that the sink cannot use.",
+    advice: "Make the change that the message names.",
+    ends: "the sink sees the change, or no longer reads the file's folder",
+  },
+  "sink-missed-events": {
+    policy: "incident",
+    code: "MESH_E_SINK",
+    severity: "warning",
+    linesPerHour: 60,
+    meaning: "A sink has skipped events that its keeper has deleted or does not have yet.",
+    advice: "Keep the events for longer. If they are deleted, run `mesh accept-loss TOPIC`.",
+  },
+  "sink-target-changed": {
+    policy: "incident",
+    code: "MESH_E_SINK",
+    severity: "warning",
+    meaning: "A sink's target has lost data or was restored. The message says what the sink does about it.",
+    advice: "If nobody has changed the target on purpose, check its disk.",
+  },
+  "sink-event-refused": {
+    policy: "incident",
+    code: "MESH_E_SINK",
+    severity: "warning",
+    meaning:
+      "A target could not take an event as it is, so the event became a dead letter, raw bytes or an empty message.",
+    advice: "Look at the event that the message names, and change its writer or the target's limits.",
+  },
+  "webhook-begins-anew": {
+    policy: "incident",
+    code: "MESH_E_SINK",
+    severity: "warning",
+    meaning: "A new webhook begins with the first event, although another webhook has sent events to the same host.",
+    advice: "If only the address has changed, stop the sink, and end the address with the name in the message.",
+  },
+  "source-fails": {
+    policy: "condition",
+    code: "MESH_E_SINK",
+    severity: "warning",
+    meaning: "A source cannot read its stream, or cannot append to its topic. It keeps trying.",
+    advice: "Check that the stream's server and a keeper run, and follow the hint in the message.",
+    ends: "the source has connected again",
+  },
+  "source-missed-messages": {
+    policy: "incident",
+    code: "MESH_E_SINK",
+    severity: "warning",
+    meaning: "A source could not copy some messages, because they are too large or their stream has lost them.",
+    advice: "Send smaller messages, or let the stream keep its messages for longer.",
+  },
+});
