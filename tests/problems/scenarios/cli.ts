@@ -1,0 +1,35 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { processProblems } from "@meshwork/base/system";
+import { evenIfFull } from "../../../packages/cli/src/console-server/even-if-full.js";
+import { serviceManager } from "../../../packages/cli/src/process/service-manager.js";
+import { hurried } from "../hurried.js";
+import type { Scenario } from "../trial.js";
+
+export const SCENARIOS: Record<string, Scenario> = {
+  "systemd-not-told": hurried(async ({ mesh: { nodes }, problems }) => {
+    const manager = serviceManager({ NOTIFY_SOCKET: join(nodes.directory, "socket"), PATH: nodes.directory }, problems);
+    const tellWith = (exitCode: number) => () => {
+      writeFileSync(join(nodes.directory, "systemd-notify"), `#!/bin/sh\nexit ${exitCode}\n`, { mode: 0o755 });
+      manager.ready("till");
+    };
+    return { begin: tellWith(1), end: tellWith(0) };
+  }),
+
+  "console-file-not-written": hurried(async () => {
+    let isFull = false;
+    const write = () => {
+      if (isFull) throw Object.assign(new Error("no space left on device"), { code: "ENOSPC" });
+    };
+    processProblems.forget();
+    return {
+      open: () => processProblems.list(),
+      begin: () => {
+        isFull = true;
+        evenIfFull("console.json", write, new AbortController().signal);
+      },
+      end: () => (isFull = false),
+      close: () => processProblems.forget(),
+    };
+  }),
+};
