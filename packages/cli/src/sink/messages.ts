@@ -1,8 +1,8 @@
 /** Formats a sink's reports as log messages, and keeps the list of its problems. */
 
 import { type LostEvents, type ProblemKind, Problems, RepeatLimit } from "@meshwork/base";
-import type { HostClock } from "@meshwork/events";
-import { type PlannedTarget, SINK_PROBLEMS, type SinkReport } from "@meshwork/events/sink";
+import type { HostClock, ImportReport } from "@meshwork/events";
+import { KeeperAway, type PlannedTarget, SINK_PROBLEMS, type SinkReport } from "@meshwork/events/sink";
 import { describeFailure } from "../terminal/failure.js";
 
 /**
@@ -10,6 +10,22 @@ import { describeFailure } from "../terminal/failure.js";
  * messages recommend an option of `node.read()` that sinks do not have.
  */
 const NO_ANSWER = ["MESH_E_NO_CANDIDATE", "MESH_E_UNREACHABLE", "MESH_E_TIMEOUT"];
+
+/** A running sink or source gives a keeper this long to restart, before the keeper's absence is a problem. */
+const RESTART_MS = 30_000;
+
+/** Returns a function that takes each report, and says whether it is a failure that a keeper's restart explains. */
+export function restartWatch(clock: HostClock): (report: SinkReport | ImportReport) => boolean {
+  let failsSinceMs: number | undefined = Number.NEGATIVE_INFINITY;
+  return (report) => {
+    if (report.kind === "started" || report.kind === "recovered") failsSinceMs = undefined;
+    if (report.kind !== "failed") return false;
+    failsSinceMs ??= clock.nowMs();
+    const { code } = describeFailure(report.error);
+    const isAway = report.error instanceof KeeperAway || code === "MESH_E_PEER_LOST" || NO_ANSWER.includes(code);
+    return isAway && clock.nowMs() - failsSinceMs < RESTART_MS;
+  };
+}
 
 export interface SinkMessage {
   readonly event: SinkReport["kind"];
@@ -53,7 +69,11 @@ export function inWords(
     if (line === undefined) print({ event: "notice", level: hasEnded ? "info" : "warn", message });
     else if (!hasEnded) print({ ...line, message });
   });
+  const isRestart = restartWatch(clock);
   const report = (report: SinkReport): void => {
+    if (isRestart(report)) return;
+    // A recovery is printed only if its failure was printed.
+    if (report.kind === "recovered" && !problems.list().some(({ kind }) => kind === "sink-fails")) return;
     const { kind: event, ...figures } = report;
     const message = textOf(report, target);
     const lost = report.kind === "lost" ? report.error?.lost : undefined;

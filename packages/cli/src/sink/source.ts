@@ -8,6 +8,7 @@ import { type CommandContext, printJson } from "../terminal/command.js";
 import { describeFailure } from "../terminal/failure.js";
 import { Progress } from "../terminal/progress.js";
 import { isFatal } from "./foreground.js";
+import { restartWatch } from "./messages.js";
 
 const PROGRESS_MS = 5_000;
 
@@ -61,7 +62,9 @@ export async function sourceInForeground(
     if (!hasEnded) print(kind === fails ? "failed" : "notice", text);
   });
   let previous = "";
+  const isRestart = restartWatch(events.clock);
   const report = (report: ImportReport): void => {
+    if (isRestart(report)) return;
     const [event, message] = [report.kind, textOf(report)];
     const isNews = message !== previous;
     previous = message;

@@ -183,5 +183,8 @@ export class TryLater extends MeshError {
 /** Like `TryLater`, but the target is unreachable or broken. If this lasts, it raises the alert M037. */
 export class TargetDown extends TryLater {}
 
+/** Like `TryLater`, for a target whose position is stored at keepers that do not answer. */
+export class KeeperAway extends TryLater {}
+
 export const badSinkSetting = (detail: string): MeshError =>
   new MeshError("MESH_E_BAD_OPTION", detail, { hint: "see docs/how-to/sinks.md" });

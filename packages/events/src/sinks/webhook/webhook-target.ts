@@ -18,6 +18,7 @@ import type { SentEvent, WebhookLedger } from "../../programs/webhook-ledger.js"
 import { SINK_PROBLEMS } from "../sink-problems.js";
 import {
   type Checkpoint,
+  KeeperAway,
   type PlannedTarget,
   SetupError,
   type SinkBatch,
@@ -120,7 +121,7 @@ class Connection implements SinkConnection {
   async checkpoint(): Promise<Checkpoint> {
     const found = await this.#ledger.checkpoint();
     if (found !== undefined) return found;
-    throw new TryLater(`no keeper of ${this.#host.topic.name} answers`, "start one, because it has the position");
+    throw new KeeperAway(`no keeper of ${this.#host.topic.name} answers`, "start one, because it has the position");
   }
 
   async store(batch: SinkBatch, timeoutMs: number): Promise<boolean> {
