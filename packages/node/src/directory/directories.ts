@@ -229,7 +229,9 @@ async function notify(
     await listener(change);
   } catch (error) {
     const failure = new MeshError("MESH_E_LISTENER_FAILED", `${node}: directory.onChange: ${textOf(error)}`);
-    problems.raise(NODE_PROBLEMS["listener-failed"], "directory.onChange", failure, { thrown: error });
+    problems.raise(NODE_PROBLEMS["listener-failed"], `directory.onChange: ${textOf(error)}`, failure, {
+      thrown: error,
+    });
   }
 }
 
