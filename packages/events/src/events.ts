@@ -366,6 +366,7 @@ export class Events {
     await new Promise<void>((resolve) => this.clock.soon(resolve));
     await unfinished.stopReaders("all", timeoutMs);
     await unfinished.finish(endMs - this.clock.nowMs());
+    await this.#topics.reportUnconfirmed(endMs - this.clock.nowMs());
   }
 
   /** Stores what was appended, and closes all files. */

@@ -65,6 +65,8 @@ export interface Network {
   isFar?(peer: string): boolean;
   /** The number of nodes for which `open` waits longer, for metrics. */
   readonly slowPeers?: number;
+  /** Whether a node that is still listed has closed its connection because it has stopped. */
+  hasStopped?(peer: string): boolean;
   /** Counts the packets that have arrived on the connection to a node. Returns undefined without a connection. */
   packetsFrom?(peer: string): number | undefined;
   /** Without a deflater, all frames are compressed on the calling thread. */

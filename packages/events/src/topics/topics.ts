@@ -38,7 +38,7 @@ import { ArchiveSearches } from "./storage/archive-searches.js";
 import { Claims } from "./storage/claims.js";
 import { DiskReserve } from "./storage/disk-reserve.js";
 import { diskOf, lacksInodes, reserveOf, TenantShare } from "./storage/disk-space.js";
-import { handOver } from "./storage/hand-over.js";
+import { handOver, reportUnconfirmed } from "./storage/hand-over.js";
 import { LocalTopics } from "./storage/local-topics.js";
 import { Removals, TopicDeleted } from "./storage/removals.js";
 import { Replica, type ReplicaContext } from "./storage/replica.js";
@@ -131,6 +131,8 @@ export class Topics {
   /** True if a read error has kept a topic from being listed or opened. The next tick then tries again. */
   #hasUnreadTopics = false;
   #cancelReport = () => {};
+  /** The topics whose copies no keeper has confirmed to this closing node. */
+  #unconfirmed: Replica[] = [];
 
   /**
    * Creates the components of `Topics` in dependency order. If a component needs one that is created later, it reaches
@@ -449,8 +451,15 @@ export class Topics {
     // A node that has just started may still be opening the topics that it has to push.
     await Promise.all(this.#openingToPush);
     if (this.replicas.opened.length === 0) return 0;
-    await Promise.all(this.replicas.opened.map((replica) => handOver(this.host, replica, timeoutMs)));
+    const opened = [...this.replicas.opened];
+    const areUnconfirmed = await Promise.all(opened.map((replica) => handOver(this.host, replica, timeoutMs)));
+    this.#unconfirmed = opened.filter((_, at) => areUnconfirmed[at]);
     return Math.min(clock.nowMs() - startedAtMs, timeoutMs);
+  }
+
+  /** Warns of the copies that `handOver` could not pass on. Call this when the node has left its mesh. */
+  reportUnconfirmed(timeoutMs: number): Promise<void> {
+    return reportUnconfirmed(this.host, this.#unconfirmed.splice(0), timeoutMs);
   }
 
   async close(): Promise<void> {

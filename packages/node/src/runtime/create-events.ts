@@ -116,7 +116,7 @@ function hostOf(parts: NodeComponents, links: EventsLinks): EventsHost {
  */
 function networkOf(
   { options, transport }: NodeComponents,
-  { finder, streams, requests, leaves }: EventsLinks,
+  { finder, streams, requests, leaves, member }: EventsLinks,
   members: EventsHost["members"],
 ): EventsHost["network"] {
   const timeouts = new OpeningTimeouts(HOST_CLOCK, (id) => transport.isConnected(id));
@@ -131,6 +131,7 @@ function networkOf(
   };
   return {
     open: (...call) => outsideTraces(() => open(...call)),
+    hasStopped: (id) => member.stoppedPeers.has(id),
     get slowPeers() {
       return timeouts.size;
     },

@@ -66,6 +66,11 @@ export class MeshMember {
   /** Called when the machine has joined another network. */
   onMoved: () => void = () => {};
   onAdmitted: AdmissionParts["onAdmitted"] = () => {};
+  /**
+   * The listed members that have closed their connection because they have stopped. If many nodes stop at once, gossip
+   * may no longer deliver their farewell. A member is removed when it connects again or is no longer listed.
+   */
+  readonly stoppedPeers = new Set<string>();
   readonly #parts: NodeComponents;
   readonly #gossip: GossipDriver;
   readonly #membership: MembershipDriver;
@@ -206,6 +211,9 @@ export class MeshMember {
    * Passes a transport event to each component. The membership protocol must learn of a lost peer before gossip does.
    */
   onTransportEvent(event: TransportEvent): void {
+    if (event.kind === "peer-connected") this.stoppedPeers.delete(event.peer.id);
+    else if (event.kind === "peer-lost" && event.reason === "shutdown" && this.directories.byId(event.peerId))
+      this.stoppedPeers.add(event.peerId);
     this.#reports.onTransportEvent(event);
     this.admission.onTransportEvent(event);
     this.#membership.onTransportEvent(event);
@@ -242,6 +250,7 @@ export class MeshMember {
       verifierKeys: verifier.size,
       ...admissions.sizes(),
       ...this.admission.charters.rules.sizes(),
+      stoppedPeers: this.stoppedPeers.size,
       seedsPending: this.#seeds.pending,
       seedNames: this.#seedAddresses.size,
       ...this.network.sizes(),
@@ -279,6 +288,7 @@ export class MeshMember {
     if (change.kind === "left" || change.kind === "expired" || change.kind === "dead") {
       this.#parts.transport.forgetAddresses(change.entry.id);
       this.#parts.verifier.forget(change.entry.id);
+      this.stoppedPeers.delete(change.entry.id);
     }
     if (change.kind === "suspected" || change.kind === "dead") this.network.memberIsSilent();
     this.#parts.liveness.onChange(change);

@@ -36,3 +36,14 @@ test("a keeper that closes reports another keeper that cannot take the events th
     const notice = { kind: "copies-not-passed-on", topic: "shop/sales", keeper: other.name };
     expect(office.notices).toContainEqual(expect.objectContaining(notice));
   }));
+
+test.each([0, 1_500])("keepers that stop %i ms apart do not report each other, although neither confirms", (gapMs) =>
+  VirtualMesh.test(async (mesh) => {
+    const keepers = ["office", "branch"].map((name) => mesh.start(name, { keep }));
+    await listEachOther(mesh, ...keepers);
+    for (const { network } of keepers) network.open = () => new Promise(() => {});
+    for (const keeper of keepers) await keeper.append("sales", keeper.name);
+    await Promise.all(keepers.map((keeper, at) => mesh.sleep(at * gapMs).then(() => keeper.close())));
+    expect(keepers.flatMap(({ notices }) => notices.filter(({ kind }) => kind === "copies-not-passed-on"))).toEqual([]);
+  }),
+);

@@ -3,19 +3,28 @@
  * itself a keeper, it also sends its writers a last confirmation of the events that it has stored.
  */
 import { Position } from "@meshwork/log";
+import { encodeTopicActivityRequest, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
 import type { Replica } from "./replica.js";
 
-/** When a node leaves the mesh, the other members notice within this time. */
-const LEAVING_MS = 1_000;
+/** A keeper whose hand-over has timed out waits this much longer for a confirmation. */
+const LATE_MS = 1_000;
+/** Keepers that are stopped together leave the mesh within this time of each other. */
+const LEAVING_MS = 2_000;
+const ASK_EVERY_MS = 250;
 /**
  * A closing keeper sends each writer a last confirmation of the stored events. It waits at most this long for the
  * writers to acknowledge that message.
  */
 const CONFIRMING_MS = 1_000;
 
-export async function handOver(host: EventsHost, replica: Replica, timeoutMs: number): Promise<void> {
-  await Promise.all([confirmToWriters(host, replica, timeoutMs), passOn(host, replica, timeoutMs)]);
+/** Resolves with true if this node has copies that no keeper has confirmed. Pass such topics to `reportUnconfirmed`. */
+export async function handOver(host: EventsHost, replica: Replica, timeoutMs: number): Promise<boolean> {
+  const [, isUnconfirmed] = await Promise.all([
+    confirmToWriters(host, replica, timeoutMs),
+    passOn(host, replica, timeoutMs),
+  ]);
+  return isUnconfirmed;
 }
 
 /**
@@ -47,25 +56,51 @@ async function awaitHome(
 }
 
 /**
- * Passes a topic's events on to a keeper before this node closes. Warns the operator if no other keeper has confirmed
- * the events in time.
+ * Passes a topic's events on to a keeper before this node closes. Resolves with true if this node has copies that no other
+ * keeper has confirmed in time.
  */
-async function passOn(host: EventsHost, replica: Replica, timeoutMs: number): Promise<void> {
-  const { key: topic, log, replicator, hasCopies, limits, unconfirmed } = replica;
+async function passOn(host: EventsHost, replica: Replica, timeoutMs: number): Promise<boolean> {
+  const { key: topic, replicator, hasCopies, limits, unconfirmed } = replica;
   const leftMs = host.leaf === undefined ? timeoutMs : await awaitHome(host, replica, timeoutMs);
-  if (await replicator.close(leftMs)) return;
+  if (await replicator.close(leftMs)) return false;
   if (limits === undefined && !hasCopies) {
     const { count } = unconfirmed;
     if (count > 0) host.report({ kind: "unsent-events", topic, count });
-    return;
+    return false;
   }
-  // Wait before warning that events were not handed over. The receiving keeper might be refusing them just because it
-  // is closing too. Such a keeper soon leaves the mesh, and then no warning about it is needed.
-  const untilMs = host.clock.nowMs() + LEAVING_MS;
-  if ((await replicator.wait({ kind: "handed-over", untilMs })).isMet) return;
-  if (replicator.keepers.some(({ id }) => replicator.toldBy(id)?.contains(log.held) === true)) return;
-  const [keeper] = replicator.keepers;
-  const reason = replicator.states.find(({ error }) => error !== undefined)?.error ?? "it has not confirmed them";
-  if (keeper !== undefined)
-    host.report({ kind: "copies-not-passed-on", topic, keeper: keeper.name ?? keeper.id, reason });
+  return !(await replicator.wait({ kind: "handed-over", untilMs: host.clock.nowMs() + LATE_MS })).isMet;
+}
+
+/**
+ * Warns of keepers that go on running, but may lack this node's copies. A keeper that stops too needs no warning, because
+ * the keepers compare their logs when they start. Call this after the node has left its mesh: before that, two closing
+ * keepers would each wait for the other keeper to leave.
+ */
+export async function reportUnconfirmed(
+  host: EventsHost,
+  replicas: readonly Replica[],
+  timeoutMs: number,
+): Promise<void> {
+  const { clock, network } = host;
+  const closing = new Set<string>();
+  const doubts = () =>
+    replicas.flatMap(({ key: topic, log, replicator }) => {
+      const { keepers, states } = replicator;
+      const keeper = keepers.find(({ id }) => !closing.has(id) && !network.hasStopped?.(id));
+      if (keeper === undefined || keepers.some(({ id }) => replicator.toldBy(id)?.contains(log.held))) return [];
+      const reason = states.find((state) => state.keeper === keeper.id)?.error ?? "it has not confirmed them";
+      return { topic, keeper, reason };
+    });
+  const endMs = clock.nowMs() + Math.min(timeoutMs, LEAVING_MS);
+  for (let open = doubts(); open.length > 0 && clock.nowMs() < endMs; open = doubts()) {
+    const leftMs = Math.ceil(endMs - clock.nowMs());
+    // Gossip breaks down while a whole mesh stops, so ask each keeper itself. A closing node refuses every request.
+    for (const [id, topic] of new Map(open.map(({ keeper, topic }) => [keeper.id, topic])))
+      network
+        .request(id, TOPIC_OPERATIONS.activity, encodeTopicActivityRequest({ topic }), leftMs)
+        .catch((error: Error) => error.message.endsWith("the node is closing") && closing.add(id));
+    await new Promise<void>((resolve) => clock.after(Math.min(leftMs, ASK_EVERY_MS), resolve));
+  }
+  for (const { keeper, ...doubt } of doubts())
+    host.report({ kind: "copies-not-passed-on", keeper: keeper.name ?? keeper.id, ...doubt });
 }
