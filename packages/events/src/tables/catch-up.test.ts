@@ -46,6 +46,19 @@ test("a table catches up each time it opens, also directly after its node has st
     expect([table.get("tea"), table.isCurrent]).toEqual([3, true]);
   }));
 
+test("a second handle has what the keeper has stored, or says that it may be old", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { office, till } = await startWithOldPrice(mesh);
+    const first = await till.table("prices");
+    mesh.breakConnection(office, till);
+    await set(office, "tea", 3);
+    const second = await till.table("prices");
+    expect([second.get("tea"), second.isCurrent]).toEqual([3, true]);
+    office.freeze(5_000);
+    expect((await till.table("prices")).isCurrent).toBe(false);
+    await mesh.until(() => first.isCurrent);
+  }));
+
 test("a table catches up for a second handle if the first one came from the disk", () =>
   VirtualMesh.test(async (mesh) => {
     const { till } = await startWithOldPrice(mesh);

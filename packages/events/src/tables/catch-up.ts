@@ -83,6 +83,8 @@ export class CatchUp {
   #mustRepeat = false;
   /** True if the next attempt must read from the keepers, even if an earlier read has ended meanwhile. */
   #mustRead = false;
+  /** Reads are numbered as they begin. These fields hold the highest numbers that have begun and succeeded. */
+  readonly #reads = { begun: 0, succeeded: 0 };
   #mayHaveLimits = true;
   /** Whether the live read has got bytes since the last check of the keepers' contact. */
   #isReceiving = false;
@@ -98,19 +100,27 @@ export class CatchUp {
   /** Reads from all keepers. Rejects if a keeper stays silent for `timeoutMs`. */
   async read(timeoutMs?: number): Promise<void> {
     const startedAtMs = this.#options.topics.host.clock.wallMs();
+    const number = ++this.#reads.begun;
     await this.#options.read(timeoutMs, () => {
       for (const restartTimer of this.#waiting) restartTimer();
     });
+    this.#reads.succeeded = Math.max(this.#reads.succeeded, number);
     this.isCurrent = this.#mayHaveKeeper;
     if (this.isCurrent) this.currentAtMs = startedAtMs;
     this.#options.onSample();
   }
 
-  /** Makes the next `wait` read from the keepers again, because the live read can be slightly behind them. */
-  doubt(): void {
-    this.isCurrent = false;
+  /**
+   * Like `wait`, but reads from the keepers even if the table is current, because the live read can be behind them. The
+   * table stays current only if that read succeeds in time.
+   */
+  async confirm(timeoutMs?: number): Promise<void> {
+    const { begun } = this.#reads;
     this.#mustRead = true;
     this.#mustRepeat = true;
+    this.#begin();
+    await this.wait(timeoutMs);
+    if (this.#reads.succeeded <= begun) this.isCurrent = false;
   }
 
   /** Starts catching up with the keepers in the background. */
@@ -168,7 +178,7 @@ export class CatchUp {
     });
     restartTimer();
     this.#waiting.add(restartTimer);
-    // The running attempt may have begun before `doubt` was called. The attempt that reads again then follows it.
+    // The running attempt may have begun before `confirm` was called. The attempt that reads again then follows it.
     const attempts = this.#mustRead ? this.#attempt.then(() => this.#attempt) : this.#attempt;
     try {
       await unlessAborted(Promise.race([attempts, stalled]), signal);

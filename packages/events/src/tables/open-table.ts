@@ -129,7 +129,7 @@ export class OpenTable {
     const { missedAt } = this.#catchUp;
     this.#stop.signal.throwIfAborted();
     this.#catchUp.start();
-    await this.waitForKeepers(opening);
+    await this.#waitForKeepers(opening);
     if (missedAt === this.#catchUp.missedAt) this.#reportMissed();
     this.#isOpen = true;
     // A leaf that only follows the table catches up first, because the live read would fetch the same events again.
@@ -143,9 +143,9 @@ export class OpenTable {
     await this.ready;
     // The live read brings this node's own appends only after a keeper has got them.
     await this.#diskRead.request();
-    if (this.#isComplete && opening.from !== "disk") this.#catchUp.doubt();
+    const wasComplete = this.#isComplete;
     await unlessAborted(this.#complete(opening), this.#stop.signal);
-    await this.waitForKeepers(opening);
+    await (wasComplete ? this.askKeepers(opening) : this.#waitForKeepers(opening));
     void this.#follow();
   }
 
@@ -193,8 +193,13 @@ export class OpenTable {
   }
 
   /** Gives the table a short time to catch up. Rejects only if the table has closed or failed meanwhile. */
-  async waitForKeepers({ from, timeoutMs }: Opening): Promise<void> {
+  async #waitForKeepers({ from, timeoutMs }: Opening): Promise<void> {
     if (from !== "disk") await this.#catchUp.wait(checkedTimeout(timeoutMs));
+  }
+
+  /** Gives a table that is already open a short time to get what the keepers have now. */
+  async askKeepers({ from, timeoutMs }: Opening): Promise<void> {
+    if (from !== "disk") await this.#catchUp.confirm(checkedTimeout(timeoutMs));
   }
 
   #reportMissed(): void {

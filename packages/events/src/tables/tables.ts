@@ -114,9 +114,7 @@ export class Tables {
     };
     try {
       await shared.ready;
-      // A table that was already open may still be outdated. The call that opened it may not have waited for the
-      // keepers, or may have found no keeper.
-      if (!isFirst && !shared.table.isCurrent) await shared.table.waitForKeepers(options);
+      if (!isFirst) await shared.table.askKeepers(options);
       if (shared.table.isCurrent) this.#refused.delete(key);
       else if (this.#refused.has(key) && options.from !== "disk") shared.table.checkAdmitted();
     } catch (error) {
