@@ -8,6 +8,8 @@ import { acceptTopicLoss, type Completeness, type EventLoss } from "@meshwork/ev
 import type { VirtualNode } from "@meshwork/events/testing";
 import { Incarnations, positionFromText } from "@meshwork/log";
 import { batchesOn } from "./damages.js";
+import { FULL_READ } from "./excuses.js";
+import { withKeptEvents } from "./kept-events.js";
 import type { Workload } from "./stage.js";
 import { isKeeper, TOPICS, type World } from "./world.js";
 import type { Sale, Writers } from "./writers.js";
@@ -33,21 +35,21 @@ export class Answers implements Workload {
   async #read(node: VirtualNode): Promise<void> {
     const world = this.#world;
     const calledAtMs = world.nowMs;
-    const confirmed = this.#writers.offered.filter(({ outcome, hasCopy }) => outcome === "stored" && hasCopy);
+    const confirmed = this.#writers.offered
+      .filter(({ outcome, hasCopy }) => outcome === "stored" && hasCopy)
+      .map(({ serial }) => serial);
     const found = new Set<number>();
     const read = async () => {
       for await (const { json } of node.read<Sale>(TOPICS.events, { live: false, looks: true }))
         found.add(json().serial);
     };
-    await world.call(node, "a read", read());
-    // A read does not wait for a keeper that is away, which may be the only keeper that has an event.
-    if (!node.life.isAlive || (world.keepers.length > 1 && !world.history.isCalmSince(calledAtMs))) return;
-    const lacking = confirmed.find(({ serial }) => !found.has(serial));
-    if (lacking !== undefined)
-      world.find(
-        "answers/short-read",
-        `a read on ${node.name} since ${calledAtMs} has ended without ${lacking.serial}`,
-      );
+    const asked = { node, topic: TOPICS.events, confirmed };
+    const [, { running, listed }] = await withKeptEvents(world, asked, () => world.call(node, "a read", read()));
+    if (!node.life.isAlive) return;
+    const lacking = [...running].filter((serial) => !found.has(serial));
+    const lacksOnlyUnlisted = listed.size < running.size && !lacking.some((serial) => listed.has(serial));
+    if (world.cases.violates(FULL_READ, { lacksOnlyUnlisted }, lacking.length > 0))
+      world.find("answers/short-read", `a read on ${node.name} since ${calledAtMs} has ended without ${lacking}`);
   }
 
   /**

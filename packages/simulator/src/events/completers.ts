@@ -5,6 +5,7 @@
 import type { Completeness, SiteList } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
 import { positionFromText, writerOf } from "@meshwork/log";
+import { COMPLETE } from "./excuses.js";
 import type { Workload } from "./stage.js";
 import { TOPICS, type World } from "./world.js";
 import type { Sale, Writers } from "./writers.js";
@@ -75,9 +76,7 @@ export class Completers implements Workload {
 
   async finish(): Promise<void> {
     this.#watchClocks();
-    // Check the earlier answers that said a topic was complete, unless a fault has deleted a file. Such an answer
-    // cannot account for the file's events, which may later come back from another keeper.
-    if (!this.#world.history.has("lost-file")) for (const promise of this.#promises) await this.#judge(promise);
+    for (const promise of this.#promises) await this.#judge(promise);
     await this.#judgeRoster();
   }
 
@@ -88,10 +87,10 @@ export class Completers implements Workload {
       const epochMs = node.host.clock.wallMs() - world.mesh.machine(node.name).clockErrorMs - world.nowMs;
       for await (const { from, time, json } of node.read<Sale>(TOPICS.events, { after, live: false, looks: true })) {
         const { serial, storedAtMs } = this.#writers.offered[json().serial]!;
-        // Skip the events that may still arrive after a topic was reported as complete. One example is an event without
-        // `storedAtMs`: its writer sent it to a keeper, but crashed before storing it on the writer's own disk.
-        if (storedAtMs === undefined || !writers.has(writerOf(from.id)) || this.#setBack.has(from.id)) continue;
-        if (time <= untilMs || (!this.#wasKeeperAhead && epochMs + storedAtMs < untilMs)) return serial;
+        const isResolved = storedAtMs !== undefined;
+        const isLate = time <= untilMs || (isResolved && !this.#wasKeeperAhead && epochMs + storedAtMs < untilMs);
+        const event = { isResolved, isCounted: writers.has(writerOf(from.id)), wasSetBack: this.#setBack.has(from.id) };
+        if (world.cases.violates(COMPLETE, event, isLate)) return serial;
       }
       return undefined;
     });

@@ -94,7 +94,8 @@ export class Damages {
     damage(diskOf(machine, topic));
     const [here, anywhere] = [new Set(hashesOn(machine)), new Set(mesh.machines.flatMap(hashesOn))];
     for (const { batch } of before.filter(({ batch }) => !here.has(batch.hash))) {
-      const serials = [...batch.bytes.toString("latin1").matchAll(/"serial":(\d+)/g)].map(([, text]) => Number(text));
+      const serials = serialsIn(batch);
+      this.#world.onDamage?.(machine.name, serials);
       const isLast = !anywhere.has(batch.hash);
       this.#world.log(`fault: ${what} in ${topic} at ${machine.name}: ${serials}${isLast ? ", the last copy" : ""}`);
       // The deletion of a table's key has no body, and is recorded as -1.
@@ -107,7 +108,10 @@ export class Damages {
 }
 
 const folderOf = (topic: string): string => `topics/shop/${topic}`;
-const diskOf = ({ drive }: VirtualMachine, topic: string): SimulatedDisk => drive.diskAt(folderOf(topic));
+export const diskOf = ({ drive }: VirtualMachine, topic: string): SimulatedDisk => drive.diskAt(folderOf(topic));
+
+export const serialsIn = ({ bytes }: Batch): number[] =>
+  [...bytes.toString("latin1").matchAll(/"serial":(\d+)/g)].map(([, text]) => Number(text));
 
 /** Finds the intact batches in a log's files. */
 export function batchesOn(disk: SimulatedDisk): Placed[] {

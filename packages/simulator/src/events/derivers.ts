@@ -1,9 +1,9 @@
 /** Simulates programs that call `derive` on one or two nodes, and checks the derived events. */
 import type { DerivedTopic, TopicEvent } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
-import type { Disturbance } from "./history.js";
+import { DERIVE_ONCE } from "./excuses.js";
 import { isUsable, type Workload } from "./stage.js";
-import { isKeeper, TOPICS, type World } from "./world.js";
+import { TOPICS, type World } from "./world.js";
 import type { Sale } from "./writers.js";
 
 /** The check for duplicate results assumes that `derive` stores each result within this time after computing it. */
@@ -82,26 +82,18 @@ export class Derivers implements Workload {
       return missing.length;
     });
     const seen = new Set<number>();
-    const twice = results.filter((serial) => seen.size === seen.add(serial).size && !this.#mayRepeat(serial));
+    const repeated = new Set(results.filter((serial) => seen.size === seen.add(serial).size));
+    const twice = [...seen].filter((serial) => this.#violates(serial, repeated.has(serial)));
     if (missing.length > 0) world.find("derive/result-missing", `${missing.length} results, such as ${missing[0]}`);
     if (twice.length > 0)
       world.find("derive/result-twice", `readers get ${twice.length} results twice, such as ${twice[0]}`);
   }
 
-  /**
-   * Whether the derived topic may have two results for the same source event. The manual allows a second result if the
-   * node that runs `derive` could not reach any keeper that has the first result.
-   */
-  #mayRepeat(serial: number): boolean {
-    const keepers = this.#world.keepers.map(({ name }) => name);
+  #violates(serial: number, isRepeated: boolean): boolean {
+    const world = this.#world;
     const { firstMs, lastMs } = this.#ran.get(serial)!;
-    const disturbances = this.#world.history.since(firstMs).filter(({ fromMs }) => fromMs <= lastMs + STORING_MS);
-    const isBetweenKeepers = ({ kind, machine, side }: Disturbance) =>
-      side === undefined
-        ? (kind === "frozen" || kind === "computing") && isKeeper(machine)
-        : side.some(isKeeper) && keepers.some((keeper) => !side.includes(keeper));
-    const wasAway = (keeper: string) => disturbances.some(({ machine }) => machine === keeper);
-    return keepers.length > 1 && (disturbances.some(isBetweenKeepers) || keepers.every(wasAway));
+    const faults = world.faultsSince(firstMs).filter(({ fromMs }) => fromMs <= lastMs + STORING_MS);
+    return world.cases.violates(DERIVE_ONCE, { keepers: world.keepers.map(({ name }) => name), faults }, isRepeated);
   }
 }
 

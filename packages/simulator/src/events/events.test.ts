@@ -3,7 +3,8 @@
  * one sequence of actions and faults, called a schedule. `npm run sim -- events` runs more schedules.
  */
 import type { PlantedFault } from "@meshwork/events/testing";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { PromiseSummary } from "../excuses.js";
 import type { Verdict } from "./findings.js";
 import type { Plan } from "./plan.js";
 import { runEvents } from "./run-events.js";
@@ -53,7 +54,7 @@ test.each<[number, string, Plan["faults"]]>([
 });
 
 test("old events expire in schedule 96, in which a crash sets a keeper's running time back", async () => {
-  expect((await runEvents({ seed: 96 })).failure).toBeUndefined();
+  expect((await runEvents({ seed: 96, plan: { isWild: true } })).failure).toBeUndefined();
 });
 
 test("a seed always gives the same schedule", async () => {
@@ -79,6 +80,21 @@ const leaves = { programs: [], leaves: 2 } as const;
 const workers = { programs: ["workers"] } as const;
 /** With these jobs, several workers are likely to be busy when their leader dies. */
 const slowJobs = { slowShare: 0.5, keyShare: 0 };
+
+describe("with four kinds of faults", () => {
+  const summary = new PromiseSummary();
+  const busy = { programs: ["workers", "tables"], faults: ["crash", "stop", "split", "freeze"], keyShare: 1 };
+
+  test.each([1, 2, 3, 4, 5, 6])("schedule %i keeps the promises", async (seed) => {
+    const result = await runEvents({ seed, plan: { ...ORDINARY, ...busy, isWild: seed % 3 === 0 } });
+    summary.add(result);
+    expect(result.failure).toBeUndefined();
+  });
+
+  test.each(["job-once", "job-order", "table-current"])("these schedules judge half the cases of %s", (promise) => {
+    expect(summary.judgedShare(promise), summary.lines().join("\n")).toBeGreaterThanOrEqual(0.5);
+  });
+});
 
 type Rule = [PlantedFault, Verdict, seed: number, Partial<Plan>];
 /** This case runs only with MESH_TEST_FULL=1, because it takes as long as all other cases together. */

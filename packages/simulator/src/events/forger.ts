@@ -1,7 +1,6 @@
 /**
  * Simulates a careless or hostile program. It copies an event that meshwork has written, sets one header or field to an
- * unexpected value, and appends the copy. The copy may confuse a group, but it must not crash a process or stop the
- * group.
+ * unexpected value, and appends the copy. The copy excuses no broken promise.
  */
 import type { VirtualNode } from "@meshwork/events/testing";
 import type { Workload } from "./stage.js";
@@ -33,7 +32,7 @@ export class Forger implements Workload {
       if (body.length === 0) return;
       const name = random.pick(Object.keys(hasHeaders ? headers : json()));
       world.log(`${node.name} forges an event of ${topic}, with ${name}: ${JSON.stringify(odd).slice(0, 20)}`);
-      world.history.begin("forged");
+      if (hasHeaders) world.forgedLetters++;
       if (hasHeaders) await node.append(topic, body, { key, headers: { ...headers, [name]: String(odd) } });
       else await node.append(topic, { ...json<object>(), [name]: odd }, { key });
     }

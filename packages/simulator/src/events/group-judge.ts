@@ -3,8 +3,9 @@
  * key run in order, and that no event waits needlessly.
  */
 import type { VirtualNode } from "@meshwork/events/testing";
-import { RECOVERY_MS } from "./history.js";
-import { isKeeper, TOPICS, type World } from "./world.js";
+import { JOB_ONCE, JOB_ORDER, type JobCase, ONE_JOB_OF_KEY } from "./group-excuses.js";
+import { REJOIN_MS } from "./history.js";
+import { TOPICS, type World } from "./world.js";
 import type { Offered } from "./writers.js";
 
 /**
@@ -22,6 +23,7 @@ export interface Worker {
   /** The last time at which the worker was running its maximum number of parallel jobs. */
   fullAtMs: number;
   isClosing: boolean;
+  closedAtMs?: number;
 }
 
 export interface Run {
@@ -29,6 +31,7 @@ export interface Run {
   readonly key: string | undefined;
   readonly worker: Worker;
   readonly fromMs: number;
+  toMs?: number;
   outcome: "running" | "done" | "failed";
 }
 
@@ -40,8 +43,8 @@ interface KeyState {
   /** The last time at which a worker completed an event with this key. */
   doneAtMs: number;
   last: Run | undefined;
-  /** For each writer, its latest event that a worker has started. */
-  readonly begun: Map<VirtualNode, Offered>;
+  /** For each writer, the number of its latest event that a worker has started. */
+  readonly begun: Map<VirtualNode, number>;
 }
 
 export class GroupJudge {
@@ -52,10 +55,16 @@ export class GroupJudge {
    * until the group's first worker has reached a keeper.
    */
   firstSerial = 0;
+  /** The time at which a group with `from: "now"` got its first worker. */
+  begunAtMs: number | undefined;
+  /** True if an operator's `forget` may still take effect. The group then rightly runs its jobs again. */
+  mayBeForgotten = false;
   readonly #world: World;
   readonly #name: string;
   readonly #graceMs: number;
   readonly #last = new Map<string, Run>();
+  /** The failed runs of each job, by its id. */
+  readonly #failures = new Map<string, Run[]>();
   readonly #keys = new Map<string | undefined, KeyState>();
   readonly #begun = new Set<Offered>();
 
@@ -103,9 +112,10 @@ export class GroupJudge {
     const { nowMs } = this.#world;
     const state = this.#stateOf(key);
     run.outcome = outcome;
+    run.toMs = nowMs;
     worker.running--;
     worker.fullAtMs = Math.min(worker.fullAtMs, nowMs);
-    if (outcome === "failed") return;
+    if (outcome === "failed") return void this.#failures.set(id, [...(this.#failures.get(id) ?? []), run]);
     this.done.add(id);
     state.open.delete(id);
     state.doneAtMs = nowMs;
@@ -117,48 +127,62 @@ export class GroupJudge {
   }
 
   #judgeRepeat(run: Run, before: Run | undefined): void {
-    if (before === undefined || before.outcome === "failed" || this.#mayBeRepeated(before)) return;
+    if (before === undefined || before.outcome === "failed" || this.mayBeForgotten) return;
+    if (!this.#world.cases.violates(JOB_ONCE, this.#caseOf(before), true)) return;
     const where = `runs at ${run.worker.node.name}, and is ${before.outcome} at ${before.worker.node.name}`;
     this.#world.find("repeats/ran-twice", `${short(run.id)} of ${this.#name} ${where} since ${before.fromMs}`);
   }
 
-  #judgeOrder(run: Run, { last, begun }: KeyState, offered: Offered | undefined): void {
-    const world = this.#world;
-    const what = `${short(run.id)} of ${this.#name} with the key ${run.key}`;
-    if (last?.outcome === "running" && last.id !== run.id && !this.#mayBeRepeated(last))
-      world.find("order/overlapped", `${what} runs beside ${short(last.id)}`);
-    if (offered === undefined || this.#begun.has(offered) || this.#isDamaged(offered)) return;
-    const later = begun.get(offered.writer);
-    if (later === undefined || later.serial < offered.serial) begun.set(offered.writer, offered);
-    else if (world.history.isCalmSince(offered.atMs)) world.find("order/overtook", `${what} begins after a later one`);
+  /** Counts the finished jobs that have not run again. Call this when the group's work is over. */
+  countFinished(): void {
+    for (const run of this.mayBeForgotten ? [] : this.#last.values())
+      if (run.outcome === "done") this.#world.cases.violates(JOB_ONCE, this.#caseOf(run), false);
   }
 
-  /**
-   * Whether a fault since the start of this job allows the group to run the job again. A repeat is allowed if the fault
-   * may have kept the leader from learning the job's result. The group must normally survive any single one of these
-   * faults without a repeat:
-   *
-   * - A keeper starts, stops or crashes.
-   * - A connection breaks.
-   * - The worker stops gracefully.
-   */
-  #mayBeRepeated({ worker, fromMs, outcome }: Run): boolean {
-    const { node, sinceMs, isClosing } = worker;
-    // A job may run again if its node ended before the job did. That can happen even in a graceful stop, which waits
-    // for jobs only for a limited time.
-    if (outcome === "running" && (node.hasLeft || !node.life.isAlive)) return true;
-    const relevant = this.#world.history.since(fromMs).filter(({ machine, kind }) => {
-      return (
-        machine === undefined || isKeeper(machine) || (machine === node.name && kind !== "off" && kind !== "computing")
-      );
-    });
-    const isLeaving = isClosing || node.isClosing;
-    const [only, ...more] = relevant;
-    if (only === undefined) return false;
-    if (more.length > 0) return true;
-    if (only.kind === "disconnected") return isLeaving;
-    if (only.machine === node.name) return only.kind !== "stopped" || node.drainMs < 1_000 || isKeeper(node.name);
-    return !["off", "crashed", "stopped"].includes(only.kind) || isLeaving || sinceMs + RECOVERY_MS > only.fromMs;
+  #judgeOrder(run: Run, { last, begun }: KeyState, offered: Offered | undefined): void {
+    const world = this.#world;
+    if (this.mayBeForgotten) return;
+    const what = `${short(run.id)} of ${this.#name} with the key ${run.key}`;
+    if (last !== undefined && last.id !== run.id) {
+      const { life, hasLeft } = last.worker.node;
+      const overlaps = last.outcome === "running" && life.isAlive && !hasLeft;
+      if (world.cases.violates(ONE_JOB_OF_KEY, this.#caseOf(last), overlaps))
+        world.find("order/overlapped", `${what} runs beside ${short(last.id)}`);
+    }
+    if (offered === undefined || this.#begun.has(offered)) return;
+    // The serial numbers do not tell the order, because an `append` can pass an event that waits in a stream.
+    const n = Number(run.id.split("/").at(-1));
+    const isLate = (begun.get(offered.writer) ?? 0) > n;
+    if (!isLate) begun.set(offered.writer, n);
+    if (world.cases.violates(JOB_ORDER, { world, offered, begunAgainMs: this.#begunAgainMs() }, isLate))
+      world.find("order/overtook", `${what} begins after a later one`);
+  }
+
+  #begunAgainMs(): number {
+    const { begunAtMs } = this;
+    if (begunAtMs === undefined || this.#world.keepers.length === 1) return 0;
+    return Math.max(0, ...this.#world.faultsUntilSpread(begunAtMs, begunAtMs).map(({ toMs }) => toMs + REJOIN_MS));
+  }
+
+  #caseOf({
+    id,
+    worker: { node, sinceMs, closedAtMs = Number.POSITIVE_INFINITY },
+    fromMs,
+    toMs,
+    outcome,
+  }: Run): JobCase {
+    const world = this.#world;
+    const faults = world.faultsUntilSpread(fromMs, toMs ?? world.nowMs, node);
+    return {
+      node,
+      faults,
+      faultsOfFailures: (this.#failures.get(id) ?? []).flatMap((run) => world.faultsUntilSpread(run.fromMs, run.toMs!)),
+      isRunning: outcome === "running",
+      hasLeft: faults.some(
+        ({ kind, machine, toMs }) => closedAtMs < toMs + REJOIN_MS || (kind === "stopped" && machine === node.name),
+      ),
+      mayBeUnknown: world.faultsUntilSpread(sinceMs, sinceMs, node).some((fault) => faults.includes(fault)),
+    };
   }
 
   /**
@@ -166,14 +190,15 @@ export class GroupJudge {
    * processed. Call this periodically.
    */
   judgeWaiting(): void {
-    const { history, nowMs } = this.#world;
-    const sinceMs = nowMs - FREE_KEY_MS;
+    const world = this.#world;
+    const sinceMs = world.nowMs - FREE_KEY_MS;
     const hasRoom = (worker: Worker) =>
       !worker.isClosing && worker.node.life.isAlive && Math.max(worker.sinceMs, worker.fullAtMs) < sinceMs;
     // Look for needlessly waiting events only if a worker has spare capacity and there was no recent fault. After a
     // fault, a new leader may wait `graceMs` for the previous leader's workers. The time without faults must therefore
     // begin `graceMs` before `sinceMs`.
-    if (!history.isCalmSince(sinceMs - this.#graceMs) || ![...this.workers].some(hasRoom)) return;
+    const isDisturbed = ({ node }: Worker) => world.faultsSince(sinceMs - this.#graceMs, node).length > 0;
+    if (this.mayBeForgotten || [...this.workers].some(isDisturbed) || ![...this.workers].some(hasRoom)) return;
     // Do not report waiting events while the group is working through a backlog of events without a key. The leader may
     // then have sent a worker as many jobs as the worker can take. While these jobs are in transit, the worker wrongly
     // seems to have spare capacity.
@@ -182,7 +207,8 @@ export class GroupJudge {
     for (const [key, { waiting, open, doneAtMs }] of this.#keys) {
       const first = [...waiting].find((offered) => offered.serial >= this.firstSerial && !this.#isDamaged(offered));
       const isFree = key === undefined || (open.size === 0 && doneAtMs < sinceMs);
-      if (isFree && first?.storedAtMs !== undefined && first.storedAtMs < sinceMs)
+      const isOld = first?.storedAtMs !== undefined && first.storedAtMs < sinceMs;
+      if (isFree && isOld && world.faultsSince(sinceMs, first.writer).length === 0)
         this.#world.find("blocking/free-key-waits", `${first.serial} with the key ${key} waits in ${this.#name}`);
     }
   }

@@ -6,6 +6,8 @@ import type { VirtualClock } from "@meshwork/log/testing";
 
 /** The checks assume that the mesh has recovered this long after a disturbance has ended. */
 export const RECOVERY_MS = 20_000;
+/** This long after a disturbance has ended, a group has a leader and its workers again, and the keepers agree. */
+export const REJOIN_MS = 5_000;
 /** After its disk was full, a keeper refuses to lead groups for this long. */
 export const STEP_BACK_MS = 60_000;
 
@@ -24,8 +26,7 @@ export interface Disturbance {
     | "disconnected"
     | "full"
     | "lost-file"
-    | "unreadable"
-    | "forged";
+    | "unreadable";
   /** The affected machine, or undefined if the disturbance concerns the whole mesh. */
   readonly machine: string | undefined;
   /** For a network partition, the machines that were cut off from all other machines. */
@@ -34,6 +35,13 @@ export interface Disturbance {
   /** When the disturbance ended. The value is infinite while the disturbance lasts. */
   toMs: number;
 }
+
+/** Whether the machine's process stands still. */
+export const isBlocked = ({ kind }: Disturbance): boolean => kind === "frozen" || kind === "computing";
+
+/** Whether the machine cannot serve as a keeper, because its process does not run or its disk fails. */
+export const isOutage = ({ kind }: Disturbance): boolean =>
+  ["off", "crashed", "stopped", "full", "unreadable"].includes(kind);
 
 export class History {
   readonly #clock: VirtualClock;

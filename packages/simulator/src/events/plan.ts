@@ -39,6 +39,8 @@ export interface Plan {
   readonly programs: readonly Program[];
   readonly faults: readonly Fault[];
   readonly damages: readonly Damage[];
+  /** In a wild run, faults pile up. In any other run, a fault begins only when the earlier faults have ended. */
+  readonly isWild: boolean;
   /** Whether the machines start one after the other, while programs already run. */
   readonly isStaggered: boolean;
   /**
@@ -81,9 +83,9 @@ export interface Plan {
 export function drawPlan(random: Random, seed: number, changes: Partial<Plan>): Plan {
   const drawn = draw(random, seed);
   // A run with given faults or a given roster repeats a known schedule, so it gets damage and long lists only on
-  // request.
+  // request, and no limit on its faults.
   const isKnown = changes.faults !== undefined || changes.roster !== undefined;
-  let plan = { ...drawn, ...(isKnown && { damages: [], hasLongLists: false }), ...changes };
+  let plan = { ...drawn, ...(isKnown && { damages: [], hasLongLists: false, isWild: true }), ...changes };
   // The fault `lost-file` relies on another keeper's copy, which may be damaged. A flood makes each search of a disk slow.
   if (plan.damages.length > 0) plan = { ...plan, flood: 0, faults: plan.faults.filter((each) => each !== "lost-file") };
   if (plan.leaves === 0) return plan;
@@ -103,11 +105,12 @@ function draw(random: Random, seed: number): Plan {
     programs: programs.length > 0 ? programs : [random.pick(all)],
     faults: FAULTS.filter(() => random.chance(faultChance)),
     isStaggered: random.chance(0.2),
-    // The next five fields are computed directly from the simulation's seed. Drawing random numbers for them would
+    // The next seven fields are computed directly from the simulation's seed. Drawing random numbers for them would
     // change all later random choices of the run.
     leaves: seed % 5 === 0 && seed % 4 !== 0 ? 1 + (seed % 3) : 0,
     compresses: seed % 5 === 1,
     damages: seed % 8 === 7 || seed % 32 === 3 ? DAMAGES.filter((_, at) => ((seed % 7) + 1) & (1 << at)) : [],
+    isWild: seed % 11 < 4,
     hasLongLists: seed % 3 === 1,
     hasRules: seed % 4 === 0,
     roster: seed % 4 !== 3 ? "none" : seed % 16 === 3 ? "apart" : "keepers",

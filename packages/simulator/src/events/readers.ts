@@ -3,6 +3,7 @@
 import type { MeshError } from "@meshwork/base";
 import type { TopicEvents } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
+import { READER_ONCE } from "./excuses.js";
 import { isUsable, type Workload } from "./stage.js";
 import { TOPICS, type World } from "./world.js";
 import type { Sale } from "./writers.js";
@@ -13,8 +14,8 @@ export class Readers implements Workload {
   readonly #world: World;
   /** The events that the reader has confirmed, by calling `done` on the event itself or on a later event. */
   readonly #handled = new Set<number>();
-  /** For each event, the time at which the reader's confirmation (`event.done()`) resolved. */
-  readonly #confirmedAtMs = new Map<number, number>();
+  /** For each event, when and where the reader's confirmation (`event.done()`) resolved. */
+  readonly #confirmed = new Map<number, { readonly atMs: number; readonly node: VirtualNode }>();
   /** The program that currently reads under the reader's name. Only one such program runs at a time. */
   #running: { readonly node: VirtualNode; readonly stop: AbortController } | undefined;
 
@@ -69,7 +70,7 @@ export class Readers implements Workload {
       const next = await world.call(node, "a named reader", events.next());
       if (next.done === true || !node.life.isAlive) return;
       const { serial } = next.value.json();
-      this.#judgeRepeat(node, serial);
+      if (this.#violates(serial, true)) world.find("cursors/moved-back", `${node.name} gets ${serial} again`);
       unconfirmed.push(serial);
       if (random.chance(0.1) && world.plan.flood === 0)
         await Promise.race([node.life.sleep(random.int(500)), node.closing]);
@@ -78,20 +79,17 @@ export class Readers implements Workload {
       for (const each of serials) this.#handled.add(each);
       await world.call(node, "done", next.value.done());
       world.log(`${node.name} has confirmed ${serials}`);
-      for (const each of node.life.isAlive ? serials : []) this.#confirmedAtMs.set(each, world.nowMs);
+      for (const each of node.life.isAlive ? serials : []) this.#confirmed.set(each, { atMs: world.nowMs, node });
     }
   }
 
-  /**
-   * Reports an event that is delivered again after the reader has confirmed it. If there are several keepers, a recent
-   * fault excuses the repeat, because the keeper with the newest cursor may be unreachable.
-   */
-  #judgeRepeat(node: VirtualNode, serial: number): void {
-    const { history, keepers } = this.#world;
-    const atMs = this.#confirmedAtMs.get(serial);
-    if (atMs === undefined || history.has("forged")) return;
-    if (keepers.length === 1 || history.isCalmSince(atMs))
-      this.#world.find("cursors/moved-back", `${node.name} gets ${serial} again, which was confirmed at ${atMs}`);
+  /** Judges whether an event was delivered again after the reader had confirmed it. */
+  #violates(serial: number, isRepeated: boolean): boolean {
+    const world = this.#world;
+    const confirmed = this.#confirmed.get(serial);
+    if (confirmed === undefined) return false;
+    const faults = world.faultsUntilSpread(confirmed.atMs, confirmed.atMs, confirmed.node);
+    return world.cases.violates(READER_ONCE, { keepers: world.keepers.map(({ name }) => name), faults }, isRepeated);
   }
 
   async finish(): Promise<void> {
@@ -103,6 +101,7 @@ export class Readers implements Workload {
       this.#start(Number.POSITIVE_INFINITY);
       return skipped().length;
     });
+    for (const serial of this.#confirmed.keys()) this.#violates(serial, false);
     if (skipped().length > 0) world.find("cursors/skipped", `the reader never got ${skipped().slice(0, 5)}`);
   }
 }

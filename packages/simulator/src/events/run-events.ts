@@ -7,6 +7,7 @@
 import { forceIncrements, PLANTED_FAULTS, type PlantedFault } from "@meshwork/events/testing";
 import { rangeWork, WEIGHT_MARGIN, weighed } from "@meshwork/log";
 import { failedTopicOf, groupsTopicOf } from "@meshwork/protocol";
+import type { PromiseCounts } from "../excuses.js";
 import { Answers } from "./answers.js";
 import { Authority } from "./authority.js";
 import { Completers } from "./completers.js";
@@ -64,6 +65,7 @@ export interface EventsResult {
   readonly findings: readonly Finding[];
   readonly events: number;
   readonly jobs: number;
+  readonly promises: PromiseCounts;
   readonly faults: Readonly<Record<string, number>>;
   readonly trace: readonly string[] | undefined;
 }
@@ -105,7 +107,15 @@ export async function runEvents({ seed, omit, traced, plan }: EventsOptions): Pr
   const unknown = findings.find((finding) => !isKnown(finding, world.plan));
   const jobs = groups.reduce((sum, { runs }) => sum + runs, 0);
   const failure = unknown && `${unknown.verdict}: ${unknown.detail}`;
-  return { failure, findings, events: writers.offered.length, jobs, faults: faults.counts, trace };
+  return {
+    failure,
+    findings,
+    events: writers.offered.length,
+    jobs,
+    promises: world.cases.counts,
+    faults: faults.counts,
+    trace,
+  };
 }
 
 function addWorkloads(world: World): { readonly writers: Writers; readonly groups: readonly Workers[] } {
@@ -145,7 +155,7 @@ async function play(world: World, faults: Faults): Promise<void> {
     for (const workload of workloads) workload.step();
     // Sleep only briefly, so that the programs are often still busy when the next fault or operation begins.
     await mesh.sleep(random.length(300));
-    if (random.chance(faultChance)) faults.step();
+    if (random.chance(faultChance) && (plan.isWild || !hasOpenFault(world))) faults.step();
     faults.damage();
     await mesh.sleep(random.int(random.pick([1, 1, 100, 1_000, 3_000, 12_000])));
   }
@@ -159,6 +169,8 @@ async function play(world: World, faults: Faults): Promise<void> {
   await Promise.all(world.nodes.map((node) => Promise.race([world.stop(node), node.ended])));
   await mesh.sleep(1);
 }
+
+const hasOpenFault = ({ history, nowMs }: World): boolean => history.since(nowMs).some(({ toMs }) => toMs > nowMs);
 
 /**
  * Passes unhandled rejections to `onRejection` while `run` runs. Such a rejection would end a real node, but here it

@@ -86,6 +86,9 @@ export abstract class Stage<Settings extends FaultPlan = FaultPlan> {
   /** Chooses the topic in which a bit flips. */
   abstract topicToDamage(random: Random): string;
 
+  /** Called when a fault has damaged these events on the disk of a machine. */
+  onDamage?(machine: string, serials: readonly number[]): void;
+
   /** Adds a machine that is switched off. */
   addMachine(name: string, options: MachineOptions): VirtualMachine {
     this.#downtimes.set(name, this.history.begin("off", name));

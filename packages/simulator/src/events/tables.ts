@@ -1,7 +1,8 @@
 /** Simulates programs that open, change and close a table on any node, and checks the table's values. */
 import type { TopicTable } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
-import type { Verdict } from "./findings.js";
+import { TABLE_CURRENT, TABLES_AGREE } from "./excuses.js";
+import { withKeptEvents } from "./kept-events.js";
 import { isUsable, type Workload } from "./stage.js";
 import { isKeeper, TOPICS, type World } from "./world.js";
 
@@ -19,8 +20,8 @@ interface Change {
    * The serial number of the value that the program saw when it made this change. The change must supersede that value.
    */
   readonly replaces: number | undefined;
-  /** The time at which the simulated program that made this change was told that a keeper has stored it. */
-  confirmedAtMs: number;
+  /** Whether the program that made this change was told that a keeper has stored it. */
+  isConfirmed: boolean;
 }
 
 interface Handle {
@@ -48,28 +49,36 @@ export class Tables implements Workload {
     this.#handles = this.#handles.filter((handle) => handle.node.life.isAlive);
     const usable = this.#handles.filter((handle) => isUsable(handle.node));
     if (node !== undefined && random.chance(usable.length === 0 ? 1 : 0.25))
-      void world.run(node, async () => this.#handles.push(await this.#open(node, "tables/stale-when-opened")));
+      void world.run(node, async () => this.#handles.push(await this.#open(node)));
     if (usable.length === 0) return;
     const handle = random.pick(usable);
     for (let left = random.length(5); left > 0; left--) void world.run(handle.node, () => this.#change(handle));
     if (random.chance(0.25)) this.#close(handle);
   }
 
-  async #open(node: VirtualNode, verdict: Verdict): Promise<Handle> {
+  get #confirmed(): number[] {
+    return this.#changes.flatMap(({ isConfirmed }, serial) => (isConfirmed ? serial : []));
+  }
+
+  async #open(node: VirtualNode): Promise<Handle> {
     const world = this.#world;
     const calledAtMs = world.nowMs;
-    // If the table is already open on this node, `node.table` returns that copy without catching up. The check below
-    // therefore allows such a copy to lack the changes of the last few seconds.
-    const { topicTables, topicTablesFollowed } = node.events.sizes();
-    const isShared = this.#handles.some((handle) => handle.node === node) || topicTables! > topicTablesFollowed!;
     world.log(`${node.name} opens the table`);
-    const handle = { node, table: await world.call(node, "table", node.table<Price>(TOPICS.table)) };
-    if (!world.history.isCalmSince(calledAtMs)) return handle;
-    // Allow more time if there are leaves. A leaf pushes its change to only one keeper, and the other keepers pull the
-    // change ten seconds later.
-    const behindMs = world.plan.leaves > 0 ? 15_000 : 2_000;
-    const stale = this.#staleIn(handle, calledAtMs - (isShared ? behindMs : 0));
-    if (stale) world.find(verdict, stale);
+    const asked = { node, topic: TOPICS.table, confirmed: this.#confirmed };
+    const open = () => world.call(node, "table", node.table<Price>(TOPICS.table));
+    const [table, { running, listed }] = await withKeptEvents(world, asked, open);
+    const handle = { node, table };
+    if (!isUsable(node)) return handle;
+    if (!table.isCurrent) {
+      if (world.faultsSince(calledAtMs, node).length === 0)
+        world.find("tables/stale-when-opened", `${node.name} says without cause that its table is not current`);
+      return handle;
+    }
+    const stale = this.#staleIn(handle, running);
+    const lacksOnlyUnlisted = listed.size < running.size && this.#staleIn(handle, listed) === undefined;
+    const opening = { lacksOnlyUnlisted, hasMissedEvents: this.#mayLackValues(handle) };
+    if (world.cases.violates(TABLE_CURRENT, opening, stale !== undefined))
+      world.find("tables/stale-when-opened", `${stale} after a call at ${calledAtMs}`);
     return handle;
   }
 
@@ -80,14 +89,14 @@ export class Tables implements Workload {
     const serial = this.#changes.length;
     const known = this.#valueOf({ node, table }, key);
     const isDeletion = key !== "vat" && random.chance(0.1);
-    const change = { key, isDeletion, replaces: known?.serial, confirmedAtMs: Number.POSITIVE_INFINITY };
+    const change = { key, isDeletion, replaces: known?.serial, isConfirmed: false };
     this.#changes.push(change);
     if (this.#isCareless && known !== undefined && random.chance(0.2)) Reflect.set(known, "serial", -1);
     const copies = isKeeper(node.name) ? 0 : random.pick([0, 1, 1]);
     const value = { serial, padding: "x".repeat(random.int(400)) };
     world.log(`${node.name} ${isDeletion ? "deletes" : "sets"} ${key} as ${serial}`);
     await world.call(node, "set", isDeletion ? table.delete(key, { copies }) : table.set(key, value, { copies }));
-    if (node.life.isAlive && (copies > 0 || isKeeper(node.name))) change.confirmedAtMs = world.nowMs;
+    if (node.life.isAlive && (copies > 0 || isKeeper(node.name))) change.isConfirmed = true;
   }
 
   #close(handle: Handle): void {
@@ -106,17 +115,11 @@ export class Tables implements Workload {
     return undefined;
   }
 
-  /**
-   * Describes a stale value in the table, if there is one. A value is stale if a newer change of its key was confirmed
-   * before `beforeMs`. A table whose `isCurrent` is false also counts as stale. During a fault, `isCurrent` may rightly
-   * be false, so call this method only while no fault disturbs the mesh.
-   */
-  #staleIn(handle: Handle, beforeMs: number): string | undefined {
-    if (!handle.table.isCurrent) return `${handle.node.name} says that its table is not current`;
-    if (this.#mayLackValues(handle)) return undefined;
+  /** Describes a value in the table that one of the changes in `owed` has replaced, if there is such a value. */
+  #staleIn(handle: Handle, owed: ReadonlySet<number>): string | undefined {
     for (const key of new Set(KEYS)) {
       const changes = this.#changes.filter((change) => change.key === key);
-      const confirmed = changes.filter(({ confirmedAtMs }) => confirmedAtMs < beforeMs);
+      const confirmed = this.#changes.filter((change, serial) => change.key === key && owed.has(serial));
       const serial = this.#valueOf(handle, key)?.serial;
       const isStale =
         serial === undefined
@@ -150,21 +153,23 @@ export class Tables implements Workload {
     const { machines } = world.mesh;
     const open = async (node: VirtualNode) => {
       const known = this.#handles.find((handle) => handle.node === node);
-      const handle = known ?? (await this.#open(node, "tables/stale-when-opened"));
+      const handle = known ?? (await this.#open(node));
       if (known === undefined) this.#handles.push(handle);
       const values = [...new Set(KEYS)].map((key) => this.#valueOf(handle, key)?.serial);
-      const content = this.#mayLackValues(handle) ? [] : [JSON.stringify(values)];
-      return { stale: this.#staleIn(handle, Number.MAX_VALUE), content };
+      const { isCurrent } = handle.table;
+      const stale = isCurrent ? this.#staleIn(handle, new Set(this.#confirmed)) : `${node.name} is not current`;
+      return { stale, hasMissedEvents: isCurrent && this.#mayLackValues(handle), content: JSON.stringify(values) };
     };
-    let stale: string[] = [];
+    let copies: Awaited<ReturnType<typeof open>>[] = [];
     let contents = new Set<string>();
     await world.settle(async () => {
-      const tables = await Promise.all(machines.map((machine) => world.onNode(open, machine)));
-      stale = tables.flatMap((table) => table.stale ?? []);
-      contents = new Set(tables.flatMap(({ content }) => content));
-      return stale.length + Math.max(0, contents.size - 1);
+      copies = await Promise.all(machines.map((machine) => world.onNode(open, machine)));
+      const whole = copies.filter(({ hasMissedEvents }) => !hasMissedEvents);
+      contents = new Set(whole.map(({ content }) => content));
+      return whole.filter(({ stale }) => stale !== undefined).length + Math.max(0, contents.size - 1);
     });
-    if (stale.length > 0) world.find("tables/stale-for-ever", stale[0]!);
+    const [wrong] = copies.filter((copy) => world.cases.violates(TABLES_AGREE, copy, copy.stale !== undefined));
+    if (wrong !== undefined) world.find("tables/stale-for-ever", wrong.stale!);
     else if (contents.size > 1) world.find("tables/differ", [...contents].join(" and "));
   }
 }

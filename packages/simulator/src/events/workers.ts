@@ -69,7 +69,13 @@ export class Workers implements Workload {
     if (action === "join" && workers.length < MAX_WORKERS) this.#join(node);
     else if (action === "leave" && workers.length > 0) void this.#leave(world.random.pick(workers));
     else if (action === "retry") void world.run(node, () => retry(world, node, this.#topic, this.#options.group));
-    else if (action === "forget" && world.history.isCalmSince(world.nowMs)) void this.#forget(node);
+    else if (action === "forget" && this.#canForget(node)) void this.#forget(node);
+  }
+
+  /** Whether an operator at this node can be sure that all keepers and workers learn of a `forget` at once. */
+  #canForget(node: VirtualNode): boolean {
+    const world = this.#world;
+    return [{ node }, ...this.#judge.workers].every((each) => world.faultsSince(world.nowMs, each.node).length === 0);
   }
 
   #join(node: VirtualNode): void {
@@ -80,6 +86,7 @@ export class Workers implements Workload {
     const worker: Worker = { node, parallel, sinceMs: world.nowMs, running: 0, fullAtMs: 0, isClosing: false };
     world.log(`${node.name} joins ${this.#options.group} with ${JSON.stringify({ ...this.#options, parallel })}`);
     judge.workers.add(worker);
+    if (this.#options.from === "now") judge.begunAtMs ??= world.nowMs;
     void world.run(node, async () => {
       const handler = (event: WorkEvent<Sale>) => this.#handle(judge, worker, event);
       this.#works.set(
@@ -99,6 +106,7 @@ export class Workers implements Workload {
     const work = this.#works.get(worker)!;
     world.log(`${node.name} leaves ${work.group}`);
     worker.isClosing = true;
+    worker.closedAtMs = world.nowMs;
     this.#works.delete(worker);
     const close = () => world.run(node, () => world.call(node, "the close of a worker", work.close()));
     if (world.random.chance(0.3)) node.life.after(world.random.int(100), () => void close());
@@ -146,7 +154,7 @@ export class Workers implements Workload {
     if (isUsable(node)) await Promise.race([world.run(node, forgetting), node.ended]);
     await world.mesh.sleep(1_000);
     world.log(`${this.#options.group}: ${outcome}`);
-    if (outcome !== "refused") this.#beginAnew(outcome === "forgotten" && world.history.isCalmSince(world.nowMs));
+    if (outcome !== "refused") this.#beginAnew(outcome === "forgotten" && this.#canForget(node));
     this.#isForgetting = false;
     for (const each of world.nodes) this.onStart(each);
   }
@@ -159,9 +167,10 @@ export class Workers implements Workload {
     const { offered } = this.#writers;
     const { group, from } = this.#options;
     this.#doneBefore = new Set(isCertain ? [] : [...this.#doneBefore, ...this.#judge.done.keys()]);
+    this.#judge.countFinished();
     this.#judge = new GroupJudge(this.#world, group, this.#options.graceMs);
     this.#judge.firstSerial = from === "now" ? Number.POSITIVE_INFINITY : isCertain ? 0 : offered.length;
-    if (!isCertain) this.#world.history.begin("forged");
+    this.#judge.mayBeForgotten = !isCertain;
     for (const each of offered) if (each.outcome === "stored") this.onStored(each);
   }
 
@@ -195,6 +204,7 @@ export class Workers implements Workload {
     await world.settle(() => undone().length);
     if (undone().length > 0) return this.#find("handled/not-run-again", undone());
     await this.#judgeStatus();
+    this.#judge.countFinished();
   }
 
   #find(verdict: "handled/never-ended" | "handled/not-run-again", events: readonly TopicEvent<Sale>[]): void {
@@ -214,11 +224,15 @@ export class Workers implements Workload {
       // An event whose loss was accepted counts as done, although no read returns it.
       // So do the numbers that a writer has skipped after read errors.
       const destroyed = world.history.has("unreadable") ? done : world.casualtiesOf(TOPICS.events).destroyed.size;
-      const wrong = Math.max(length - done, done - length - destroyed, 0) + running + waiting + failed;
+      const wrong =
+        Math.max(length - done, done - length - destroyed, 0) +
+        running +
+        waiting +
+        Math.max(0, failed - world.forgedLetters);
       shown = wrong === 0 ? "" : `${JSON.stringify(figures)}, although all ${length} events are done`;
       return wrong;
     }, 30_000);
-    if (shown !== "" && !world.history.has("forged")) world.find("counts/wrong-status", shown);
+    if (shown !== "" && !this.#judge.mayBeForgotten) world.find("counts/wrong-status", shown);
   }
 }
 

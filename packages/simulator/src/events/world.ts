@@ -1,6 +1,8 @@
 /** The machines and topics of one run of the events simulation. */
+import type { VirtualNode } from "@meshwork/events/testing";
 import { SITES_TOPIC } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
+import { type Disturbance, REJOIN_MS } from "./history.js";
 import { drawPlan, type Plan } from "./plan.js";
 import { Stage } from "./stage.js";
 
@@ -14,9 +16,14 @@ export const TOPICS = { events: "sales", table: "prices", derived: "toys" } as c
  */
 export const RULED = { expiring: "logs", deleted: "trial", lookalike: "trial.payment.failed" } as const;
 
+/** Without a fault, what one keeper has been told is on the disks of all keepers within this time. */
+const SPREAD_MS = 2_000;
+
 export class World extends Stage<Plan> {
   readonly mainTopic = TOPICS.events;
   readonly isKeeper = isKeeper;
+  /** How many events the forger has appended to a dead-letter topic. The status of the group counts them as failed. */
+  forgedLetters = 0;
 
   constructor(seed: number, isTraced: boolean, changes: Partial<Plan> = {}) {
     const random = new Random(seed, "events");
@@ -33,6 +40,29 @@ export class World extends Stage<Plan> {
     }
     if (this.plan.compresses) this.mesh.compression = "auto";
     if (roster === "apart") this.mesh.machine("node1", { keep: [SITES_TOPIC], fileBytes });
+  }
+
+  /** Returns the faults since `timeMs` that have hit a keeper or `node`, or have separated these machines. */
+  faultsSince(timeMs: number, node?: VirtualNode): Disturbance[] {
+    const names = [...this.keepers, ...(node === undefined ? [] : [node])].map(({ name }) => name);
+    return this.history.since(timeMs).filter(({ kind, machine, side }) => {
+      if (side !== undefined) return new Set(names.map((name) => side.includes(name))).size > 1;
+      return names.includes(machine!) && (kind !== "off" || isKeeper(machine));
+    });
+  }
+
+  /**
+   * Like `faultsSince`, but only until all keepers must have what `node` has told one of them at `toldMs`. Each fault
+   * postpones that time. A fault that begins later can no longer make the mesh forget, so it excuses nothing.
+   */
+  faultsUntilSpread(fromMs: number, toldMs: number, node?: VirtualNode): Disturbance[] {
+    // A leaf pushes to one keeper, and the other keepers pull ten seconds later.
+    let spreadMs = toldMs + SPREAD_MS + (node?.host.leaf === undefined ? 0 : 13_000);
+    return this.faultsSince(fromMs, node).filter((fault) => {
+      if (fault.fromMs > spreadMs || fault.toMs + REJOIN_MS < fromMs) return false;
+      spreadMs = Math.max(spreadMs, fault.toMs + REJOIN_MS);
+      return true;
+    });
   }
 
   topicToDamage(random: Random): string {

@@ -5,6 +5,8 @@
 
 import type { MeshError } from "@meshwork/base";
 import type { VirtualNode } from "@meshwork/events/testing";
+import { DURABLE } from "./excuses.js";
+import { isBlocked, isOutage } from "./history.js";
 import type { Workload } from "./stage.js";
 import { isKeeper, TOPICS, type World } from "./world.js";
 
@@ -118,7 +120,8 @@ export class Writers implements Workload {
       // When the node closes, the simulated program chooses at random: it ends its stream of events, or leaves the
       // stream open without yielding again.
       if (node.isClosing) return void (random.chance(0.5) && (await new Promise(() => {})));
-      if (pauseMs < STREAM_MS || !history.isCalmSince(this.#world.nowMs - STREAM_MS)) continue;
+      const own = history.since(this.#world.nowMs - STREAM_MS).filter(({ machine }) => machine === node.name);
+      if (pauseMs < STREAM_MS || own.some((fault) => isOutage(fault) || isBlocked(fault))) continue;
       // The event should be on disk by now. If it is not, mark it as late, but do not fail the simulation yet.
       // `appendAll` may have failed at an earlier event, and then does not have to store this event. The simulator
       // learns that only when `appendAll` ends.
@@ -180,11 +183,15 @@ export class Writers implements Workload {
         );
     }
     const serials = await serialsOf();
-    const [lost] = lacking(serials);
+    const found = new Set(serials);
+    const [lost] = this.offered.filter(({ serial, outcome }) => {
+      const isDestroyed = world.casualtiesOf(TOPICS.events).destroyed.has(serial);
+      return outcome === "stored" && world.cases.violates(DURABLE, { isDestroyed }, !found.has(serial));
+    });
     const refused = serials.find((serial) => this.offered[serial]!.outcome === "refused");
     if (lost !== undefined) world.find("counts/lost", `${lost.writer.name} was told that ${lost.serial} is stored`);
     if (refused !== undefined) world.find("counts/refused-but-stored", `the mesh has ${refused}`);
-    if (new Set(serials).size < serials.length) world.find("counts/duplicated", "a reader got an event twice");
+    if (found.size < serials.length) world.find("counts/duplicated", "a reader got an event twice");
   }
 }
 

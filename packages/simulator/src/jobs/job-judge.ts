@@ -1,6 +1,8 @@
 /** Watches each attempt of the scenario `jobs`, and compares it with the promises of docs/reference/guarantees.md. */
 import type { VirtualMesh, VirtualNode } from "@meshwork/events/testing";
 import { keyMatcher } from "@meshwork/protocol";
+import { Cases } from "../excuses.js";
+import { type AttemptCase, JOB_ONCE, JOB_ORDER, LETTER_TRIED, ONE_JOB_OF_KEY } from "./excuses.js";
 
 /**
  * Says what a healthy worker does with a job. It finishes a good job. It asks once for a later attempt at a deferred
@@ -45,8 +47,16 @@ interface Fault {
 /** Within this time, the news of a worker or of a result reaches the disks of all running keepers. */
 const SPREAD_MS = 1_500;
 
+const hasLeft = ({ node }: Worker): boolean => node.isClosing || !node.life.isAlive;
+const isRunning = ({ outcome, worker }: Attempt): boolean => outcome === undefined && !hasLeft(worker);
+
+/** Whether the fault was going on before all keepers could have the outcome of the attempt. */
+const isExposed = ({ fromMs, outcome }: Attempt, fault: Fault): boolean =>
+  fault.untilMs >= fromMs && (outcome === undefined || fault.fromMs < fromMs + SPREAD_MS);
+
 export class JobJudge {
   readonly findings: string[] = [];
+  readonly cases = new Cases();
   readonly #mesh: VirtualMesh;
   readonly #faults: Fault[] = [];
   readonly #lastOfKey = new Map<string, Job>();
@@ -76,16 +86,7 @@ export class JobJudge {
       this.find("filter/foreign-key", job, `runs ${where}`);
     if (job.delayMs !== undefined && !this.isRetrying && !(lateMs! >= 0))
       this.find("early/delay", job, `runs ${-lateMs!} ms early`);
-    if (before !== undefined && !this.isRetrying && !this.#mayBeForgotten(before)) {
-      const earlyMs = (before.pausesUntilMs ?? 0) - fromMs;
-      if (earlyMs > 0) this.find("early/retry", job, `runs ${earlyMs} ms early ${where}`);
-      if (
-        before.outcome === "done" ||
-        (before.outcome === undefined && before.worker.node.life.isAlive && !before.worker.node.isClosing)
-      )
-        this.find("repeats/ran-twice", job, `runs again ${where}`);
-      if (before.outcome === "given-up") this.find("repeats/after-giving-up", job, `runs again ${where}`);
-    }
+    if (before !== undefined && !this.isRetrying) this.#judgeRepeat(job, before, where);
     this.#judgeOrder(job);
     const attempt: Attempt = { worker, fromMs };
     if (job.key !== undefined) this.#judgeOverlap(job, job.key, attempt);
@@ -93,47 +94,53 @@ export class JobJudge {
     return attempt;
   }
 
+  #judgeRepeat(job: Job, before: Attempt, where: string): void {
+    const earlyMs = (before.pausesUntilMs ?? 0) - this.#mesh.clock.nowMs();
+    const isRepeated = before.outcome === "done" || before.outcome === "given-up" || isRunning(before);
+    if (!this.cases.violates(JOB_ONCE, this.#caseOf(before), earlyMs > 0 || isRepeated)) return;
+    if (earlyMs > 0) this.find("early/retry", job, `runs ${earlyMs} ms early ${where}`);
+    else if (before.outcome === "given-up") this.find("repeats/after-giving-up", job, `runs again ${where}`);
+    else this.find("repeats/ran-twice", job, `runs again ${where}`);
+  }
+
+  /** Counts the attempts after which their jobs have not run again. */
+  countLastAttempts(jobs: readonly Job[]): void {
+    for (const last of jobs.flatMap(({ attempts }) => attempts.slice(-1)))
+      this.cases.violates(JOB_ONCE, this.#caseOf(last), false);
+  }
+
   /** A key has one running job at a time, although a new leader finds its delayed jobs later than its other jobs. */
   #judgeOverlap(job: Job, key: string, attempt: Attempt): void {
     const other = this.#attemptOfKey.get(key);
     this.#attemptOfKey.set(key, attempt);
-    if (other === undefined || other.outcome !== undefined || this.#mayBeForgotten(other)) return;
-    const { life, isClosing, name } = other.worker.node;
-    if (life.isAlive && !isClosing) this.find("order/overlap", job, `begins while ${name} runs another job of its key`);
+    if (other !== undefined && this.cases.violates(ONE_JOB_OF_KEY, this.#caseOf(other), isRunning(other)))
+      this.find("order/overlap", job, `begins while ${other.worker.node.name} runs another job of its key`);
   }
 
   /** One writer appends all jobs, so the jobs of a key must begin in the order of their serial numbers. */
   #judgeOrder(job: Job): void {
     if (job.key === undefined || job.delayMs !== undefined || this.isRetrying) return;
-    const last = this.#lastOfKey.get(job.key);
-    if (last === undefined || last.serial < job.serial) this.#lastOfKey.set(job.key, job);
-    else if (last !== job && this.#faultsSince(job.attempts[0]?.fromMs ?? Number.POSITIVE_INFINITY).length === 0)
+    const last = this.#lastOfKey.get(job.key) ?? job;
+    if (last.serial <= job.serial) this.#lastOfKey.set(job.key, job);
+    const earlier = job.attempts.length === 0 ? undefined : this.#caseOf(...job.attempts);
+    if (this.cases.violates(JOB_ORDER, earlier, last.serial > job.serial))
       this.find("order/overtaken", job, `runs after the job ${last.serial}`);
   }
 
-  #faultsSince(sinceMs: number): Fault[] {
-    return this.#faults.filter(({ untilMs }) => untilMs >= sinceMs);
-  }
-
-  /**
-   * Whether the group may have missed the outcome of an attempt. It must survive the end of a keeper, because the worker
-   * reports to the next leader. That fails only if the mesh was split, or if that leader cannot hear from the worker.
-   */
-  #mayBeForgotten({ worker, fromMs, isReported = true }: Attempt): boolean {
-    const faults = this.#faultsSince(fromMs);
-    const { node, joinedAtMs } = worker;
-    const hasLeft = node.isClosing || !node.life.isAlive;
-    return faults.some(
-      ({ kind, fromMs: faultMs }) =>
-        kind === "cut" ||
-        this.#isUnknownAfter(faultMs, joinedAtMs) ||
-        ((hasLeft || !isReported) && faultMs < fromMs + SPREAD_MS),
-    );
-  }
-
-  /** Whether the next leader may not know a worker, because it joined too shortly before a fault, or during one. */
-  #isUnknownAfter(faultMs: number, joinedAtMs: number): boolean {
-    return faultMs < joinedAtMs + SPREAD_MS;
+  #caseOf(...attempts: Attempt[]): AttemptCase {
+    const meets = (kind: Fault["kind"], matters: (attempt: Attempt, fault: Fault) => boolean = () => true) =>
+      this.#faults.some(
+        (fault) => fault.kind === kind && attempts.some((each) => isExposed(each, fault) && matters(each, fault)),
+      );
+    return {
+      isSplit: meets("cut"),
+      // The next leader does not know a worker that has joined too shortly before the fault, or during it.
+      isUnreported: meets(
+        "ended",
+        ({ worker }, { fromMs }) => hasLeft(worker) || fromMs < worker.joinedAtMs + SPREAD_MS,
+      ),
+      isLastWithoutLeader: meets("ended", ({ isReported }) => isReported === false),
+    };
   }
 
   /** `letters` holds the job of each failed event that the group lists. `counted` is the figure in `mesh topics`. */
@@ -142,9 +149,9 @@ export class JobJudge {
     if (letters.length !== distinct.size || counted !== distinct.size)
       this.findings.push(`letters/twice: ${distinct.size} jobs have ${letters.length} letters, counted as ${counted}`);
     for (const job of distinct) {
-      // A healthy worker for the keys of the broken worker runs all the time. Only a split hides it from the leader.
+      // A healthy worker for the keys of the broken worker runs all the time.
       const isTried = job.attempts.some(({ worker }) => !worker.isBroken);
-      if (!isTried && !this.#faults.some(({ kind }) => kind === "cut"))
+      if (this.cases.violates(LETTER_TRIED, this.#caseOf(...job.attempts), !isTried))
         this.find("letters/untried", job, "is a dead letter, although no healthy worker has tried it");
     }
   }

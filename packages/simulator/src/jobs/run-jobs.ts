@@ -16,6 +16,7 @@ import {
   type VirtualNode,
 } from "@meshwork/events/testing";
 import { type Backoff, type GroupFigures, keyMatcher, newestGroups, pauseAfter } from "@meshwork/protocol";
+import type { PromiseCounts } from "../excuses.js";
 import { type Job, JobJudge, type Nature, type Worker } from "./job-judge.js";
 
 const TOPIC = "jobs";
@@ -48,6 +49,7 @@ export interface JobsOptions {
 
 export interface JobsResult {
   readonly failure: string | undefined;
+  readonly promises: PromiseCounts;
   readonly faults: Readonly<Record<string, number>>;
   readonly trace: readonly string[] | undefined;
 }
@@ -63,13 +65,13 @@ export async function runJobs({ seed, omit, traced }: JobsOptions): Promise<Jobs
     onDeadLetter(() => schedule.atLetter?.()),
     omit && JOB_FAULTS[omit](),
   ];
-  const { findings } = schedule.judge;
+  const { findings, cases } = schedule.judge;
   await mesh.clock
     .runUntil(schedule.play(), MAX_RUN_MS)
     .catch((error) => findings.push(`ends/unsettled: ${error.stack}`));
   for (const restore of restores) restore?.();
   for (const { error } of mesh.uncaught) findings.unshift(`ends/uncaught: ${(error as Error).stack}`);
-  return { failure: findings[0], faults: schedule.faults, trace: schedule.trace };
+  return { failure: findings[0], promises: cases.counts, faults: schedule.faults, trace: schedule.trace };
 }
 
 class Schedule {
@@ -287,6 +289,7 @@ class Schedule {
     const lost = jobs.find((job) => !job.isDone && !letters.includes(job));
     if (lost !== undefined) return judge.find("lost/never-ended", lost, "is neither done nor a dead letter");
     if (!hasEnded) return void judge.findings.push(`counts/wrong-status: ${JSON.stringify(figures)} of ${jobs.length}`);
+    judge.countLastAttempts(jobs);
     judge.judgeLetters(letters, figures?.failed);
     if (letters.length === 0) return;
     judge.isRetrying = this.#isRepaired = true;
