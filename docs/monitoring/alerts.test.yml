@@ -297,3 +297,19 @@ tests:
               description: "M017 on the console's page, which says why and what to do. `mesh status` has the worst one."
       - eval_time: 14m
         alertname: MeshworkAlert
+
+  - name: an open problem of a node
+    interval: 1m
+    input_series:
+      - series: 'meshwork_node_problems{node="shop.office.a1",kind="disk-full",severity="error"}'
+        values: "1x7 stale"
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: MeshworkProblem
+        exp_alerts:
+          - exp_labels: { severity: info, problem_severity: error, node: shop.office.a1, kind: disk-full }
+            exp_annotations:
+              summary: shop.office.a1 has the problem disk-full
+              description: "`mesh status` prints its message, and says what to do."
+      - eval_time: 9m
+        alertname: MeshworkProblem

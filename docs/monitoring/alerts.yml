@@ -108,6 +108,17 @@ groups:
           summary: "{{ $labels.title }}: {{ or $labels.node $labels.mesh }}"
           description: "{{ $labels.code }} on the console's page, which says why and what to do. `mesh status` has the worst one."
 
+      - alert: MeshworkProblem
+        # MeshworkAlert calls a person for errors and conditions. This rule names each node and kind, also of other problems.
+        expr: meshwork_node_problems > 0
+        for: 5m
+        labels:
+          severity: info
+          problem_severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.node }} has the problem {{ $labels.kind }}"
+          description: "`mesh status` prints its message, and says what to do."
+
   - name: meshwork-telemetry
     rules:
       - alert: MeshworkTelemetryDropped

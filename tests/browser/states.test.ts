@@ -15,6 +15,7 @@ import {
   linkOf,
   linksAmong,
   nodeOf,
+  snapshotOf,
   startFixture,
   TOKEN,
 } from "./fixture-console.js";
@@ -179,6 +180,29 @@ test("the events of last night are on the timeline and among the alerts", async 
   });
   await show(page, "alerts");
   await expect.poll(() => textOf(page, "resolved-M012-m.t.a")).toContain("killed");
+  expect(page.faults).toEqual([]);
+});
+
+test("the Alerts tab lists the open problems by kind, and folds a long list", async () => {
+  const nodes = demoNodes();
+  const { page, fixture } = await open(nodes, []);
+  const common = { mesh: "mesh1", policy: "condition", code: "MESH_E_DATA_DIR", meaning: "", subject: "" } as const;
+  const listed = nodes.slice(0, 6).map(({ name }, at) => ({
+    ...{ ...common, node: name!, sinceMs: Date.now() - 600_000, advice: "Look at the disk with `mesh check`." },
+    ...(at < 5
+      ? ({ kind: "disk-full", severity: "error", message: "the disk of /var/lib/meshwork/shop is full" } as const)
+      : ({ kind: "slow-disk", severity: "warning", message: `cannot write /${"long".repeat(80)}` } as const)),
+  }));
+  const counts = { errors: 5, warnings: 1 };
+  fixture.setAnswer("/api/problems", { ...counts, open: listed, leftOut: 0 });
+  fixture.send({
+    cluster: { ...snapshotOf(nodes, []).cluster, problems: { ...counts, open: listed.slice(0, 5), leftOut: 1 } },
+  });
+  await show(page, "alerts");
+  await expect.poll(() => textOf(page, "problem-slow-disk")).toContain("cannot write");
+  expect(await textOf(page, "problem-disk-full")).toContain("2 more");
+  await expectNoOverflow(page, "problems");
+  await screenshot(page, "problems");
   expect(page.faults).toEqual([]);
 });
 

@@ -13,6 +13,7 @@ export { isLoopback } from "./loopback.js";
 export * from "./moments.js";
 export { attempt, defined } from "./optional.js";
 export * from "./problem-kinds.js";
+export * from "./problem-list.js";
 export * from "./problems.js";
 export * from "./promises.js";
 export { exactly, type Misread, type Quantity, readQuantity, remarkOn } from "./quantities.js";

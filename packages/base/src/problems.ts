@@ -36,6 +36,8 @@ export interface OpenProblem {
   readonly code: string;
   /** Says what has happened most recently. */
   readonly message: string;
+  /** Says what problems of this kind mean. */
+  readonly meaning: string;
   /** Says what to do about problems of this kind. */
   readonly advice: string;
   /** The Unix time at which the problem began, by the node's clock. */
@@ -166,12 +168,23 @@ export class Problems {
     this.#checkAll();
     const listed: OpenProblem[] = [];
     for (const { kind, open } of this.#kinds.values()) {
-      const { name, severity, policy, advice, alert } = kind;
+      const { name, severity, policy, meaning, advice, alert } = kind;
       if (severity === "note") continue;
       for (const [subject, entry] of open) {
         if (entry.raisedAtMs < fromMs || isOver(kind, entry, nowMs)) continue;
         const { code, message, sinceWallMs: sinceMs } = entry;
-        listed.push({ kind: name, subject, severity, policy, code, message, advice, sinceMs, ...(alert && { alert }) });
+        listed.push({
+          kind: name,
+          subject,
+          severity,
+          policy,
+          code,
+          message,
+          meaning,
+          advice,
+          sinceMs,
+          ...(alert && { alert }),
+        });
       }
     }
     for (const [part, owner] of this.#parts)

@@ -34,7 +34,8 @@ export async function fillMesh(harness: Harness): Promise<void> {
   await reporter.report(figures);
   await reporter.report(figures);
   await reporter.stop();
-  harness.node.statsById.set(gateway.id, statsOf(gateway));
+  const problems = { open: [], leftOut: 1, counts: { error: {}, warning: { typo: 1 } } };
+  harness.node.statsById.set(gateway.id, statsOf(gateway, { problems }));
   harness.supervisor.processes = [processOf({ id: gateway.id, name: gateway.name })];
   const lost = entryOf("mesh1", "broker", 4);
   harness.node.join(lost);

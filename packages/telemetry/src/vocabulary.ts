@@ -108,6 +108,8 @@ export const ATTR = {
   selector: "mesh.selector",
   outcome: "mesh.outcome",
   collection: "mesh.collection.name",
+  problemKind: "mesh.problem.kind",
+  problemSeverity: "mesh.problem.severity",
   sink: "mesh.telemetry.sink",
   errorType: "error.type",
 } as const;

@@ -6,6 +6,7 @@ import { findDataDir } from "../backup/find-data.js";
 import { DirectoryCheck, isFaulty, type CheckedTopic as Row, storedTopics } from "../check/check-directory.js";
 import { checkSmallFiles } from "../check/small-files.js";
 import { describeHandOver, handFindings } from "../control/hand-findings.js";
+import { printOpenProblems } from "../control/open-problems.js";
 import { type CommandContext, examples, jsonOption, printJson } from "../terminal/command.js";
 import { EXIT, usage } from "../terminal/failure.js";
 import { type MeshFlags, withMeshFlags } from "../terminal/mesh-flags.js";
@@ -16,7 +17,10 @@ export function addCheck(program: Command, context: CommandContext): void {
     .description("read a node's stored events, name damaged and missing files, and have the node repair them")
     .argument("[dir]", "data directory of the node, or a copy of it (default: that of the node on this machine)")
     .addOption(jsonOption())
-    .addHelpText("after", `\nThe node may be running.\n${examples(["mesh check", "mesh check .mesh/shop.office"])}`)
+    .addHelpText(
+      "after",
+      `\nThe node may be running. The command then also lists its open problems.\n${examples(["mesh check", "mesh check .mesh/shop.office"])}`,
+    )
     .action((directory: string | undefined, flags: MeshFlags & { readonly json?: boolean }) => {
       if (directory !== undefined && flags.dataDir !== undefined) throw usage("give the directory or --node, not both");
       return checkDirectory(context, directory ?? findDataDir(context.io, flags), flags);
@@ -57,6 +61,7 @@ export async function checkDirectory(
       `${path}: ${why}; ${hasIntactTwin ? "the node repairs it from the intact one of its two copies at its next start" : "restore it from a backup"}\n`,
     );
   if (findings.length > 0) io.err(describeHandOver(await handFindings(io, dataDir, findings)));
+  await printOpenProblems(io, dataDir);
 }
 
 function linesOf({ topic, damage, repaired, damagedRecords, missing, withoutPass }: Row): string[] {

@@ -1,8 +1,11 @@
 /** Prints `mesh status` for a leaf. The leaf has all these figures itself, so the command causes no network traffic. */
+
 import type { MeshNode, NodeStats } from "@meshwork/node";
 import { TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { duration } from "../terminal/format.js";
+import { Moments } from "../terminal/moments.js";
+import { problemRows } from "../terminal/problem-lines.js";
 import { pairs } from "../terminal/table.js";
 
 type LeafStats = NonNullable<NodeStats["leaf"]>;
@@ -13,16 +16,17 @@ export async function showLeaf(
   leaf: LeafStats,
   isJson = false,
 ): Promise<void> {
-  const { name, uptimeMs, disk } = node.stats();
+  const { name, uptimeMs, disk, problems } = node.stats();
   const topics = (await node.request(node.id, TOPIC_OPERATIONS.figures)).json() as TopicFigures[];
   const waiting = topics.reduce((sum, topic) => sum + topic.waiting, 0);
   const missing = topics.reduce((sum, topic) => sum + (topic.missing ?? 0), 0);
   const forbidden = topics.filter(({ isForbidden }) => isForbidden).map(({ topic }) => topic);
   const isDiskFull = disk?.freeBytes === 0;
   const { home, trouble, isRelayed, sentBytes, receivedBytes, bytesPerMonth } = leaf;
-  if (home === undefined || isDiskFull || forbidden.length > 0) context.setExitCode(1);
+  const hasError = problems?.open.some(({ severity }) => severity === "error");
+  if (home === undefined || hasError || isDiskFull || forbidden.length > 0) context.setExitCode(1);
   const troubles = { ...(missing > 0 && { missing }), ...(forbidden.length > 0 && { forbidden }) };
-  if (isJson) return void printJson(context, { name, uptimeMs, leaf, waiting, disk, ...troubles });
+  if (isJson) return void printJson(context, { name, uptimeMs, leaf, waiting, disk, problems, ...troubles });
   const path = isRelayed ? "through a relay, whose own bytes are not counted" : "direct";
   const month =
     bytesPerMonth === undefined ? "known two minutes after the start" : `${metered(bytesPerMonth)} at the rate so far`;
@@ -41,6 +45,7 @@ export async function showLeaf(
             ? `${metered(disk.freeBytes)} free`
             : "unknown",
       ],
+      ...(problems ? problemRows(problems, new Moments(context.io.env, Date.now())) : []),
       ["sent", metered(sentBytes)],
       ["received", metered(receivedBytes)],
       ["a month", month],

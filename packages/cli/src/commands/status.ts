@@ -1,4 +1,5 @@
-/** `mesh status`: says whether all is well, and sums up the alerts, sites, topics and nodes. */
+/** `mesh status`: says whether all is well, and sums up the problems, alerts, sites, topics and nodes. */
+
 import { siteTitle } from "@meshwork/base";
 import type { ClusterSummary, TopicList, TopicView } from "@meshwork/console/api-types";
 import type { Command } from "commander";
@@ -6,6 +7,7 @@ import { type ClientOptions, clientOf, withConsole } from "../console-client/con
 import { type CommandContext, examples, printJson } from "../terminal/command.js";
 import { bytes, duration, number, UNKNOWN } from "../terminal/format.js";
 import { Moments } from "../terminal/moments.js";
+import { problemRows } from "../terminal/problem-lines.js";
 import { routed } from "../terminal/routing.js";
 import { pairs } from "../terminal/table.js";
 import { showLeaf } from "./leaf-status.js";
@@ -23,8 +25,10 @@ interface StatusFlags extends ClientOptions {
 
 export function addStatus(program: Command, context: CommandContext): void {
   withConsole(routed(program.command("status"), { isRepeatable: true }), "history")
-    .description("say whether all is well, and sum up the alerts, sites and topics; on a leaf, show its data usage")
-    .option("--all", "also show the figures of the network and of the console itself")
+    .description(
+      "say whether all is well, and sum up the problems, alerts, sites and topics; on a leaf, show its data usage",
+    )
+    .option("--all", "list more than five problems, and show the figures of the network and of the console itself")
     .addHelpText(
       "after",
       examples([
@@ -40,22 +44,27 @@ export function addStatus(program: Command, context: CommandContext): void {
       if (node && leaf) return showLeaf(context, node, leaf, flags.json);
       const client = clientOf(context, flags);
       const cluster = await client.call("GET /api/cluster");
-      if (cluster.health?.state === "bad") context.setExitCode(1);
-      if (flags.json) return printJson(context, cluster);
+      if (cluster.health?.state === "bad" || cluster.problems?.errors) context.setExitCode(1);
+      // Older consoles send no problems.
+      const wantsMore = cluster.problems?.leftOut && (flags.json || flags.all);
+      const problems = wantsMore ? await client.call("GET /api/problems") : cluster.problems;
+      if (flags.json) return printJson(context, { ...cluster, problems });
       // The summary is still useful without the topics, which older consoles do not list.
       const topics = client.call("GET /api/topics").catch(() => undefined);
       const { sites, problem } = await rosterFor(context, flags)("print");
       const isShown = ({ mesh }: { readonly mesh: string }) => mesh === (flags.mesh ?? mesh);
       const states = sites.filter(({ name }) => isShown({ mesh: name.split(".")[0]! })).map(({ state }) => state);
       const { name, pid, uptimeMs } = cluster.console;
+      const moments = new Moments(io.env, cluster.atMs);
       const process = `pid ${pid}, up ${duration(uptimeMs)}`;
       io.out(
         pairs([
           ["health", healthText(cluster.health)],
+          ...(problems ? problemRows(problems, moments, wantsMore ? "" : ": see `mesh status --all`") : []),
           ["alerts", node === undefined ? alertsText(cluster.alerts) : "unknown, because no console was found here"],
           ...under("sites", [
             problem === undefined ? sitesText(states) : `unknown: ${problem}`,
-            ...offlineLines(cluster.health?.offline, new Moments(io.env, cluster.atMs)),
+            ...offlineLines(cluster.health?.offline, moments),
           ]),
           ...under("topics", topicLines(await topics, isShown)),
           ...cluster.meshes.filter(isShown).map(meshRow),

@@ -3,7 +3,9 @@
  * seed, ticket or console, and always match the node's version. Their code is loaded on demand, so until the first
  * command arrives, the only cost is a socket.
  */
+
 import type { Socket } from "node:net";
+import { problemListOf } from "@meshwork/base";
 import { type MeshNode, VERSION } from "@meshwork/node";
 import { runtimeOf } from "@meshwork/node/parts";
 import type { RunCommand } from "../terminal/command.js";
@@ -35,7 +37,8 @@ export async function serveCommands(node: MeshNode, load: () => Promise<RunComma
     socket.once("close", () => sockets.delete(socket));
     const { name, mesh, observes, dataDir } = node;
     const links = node.meshes().flatMap((other) => (other.as === "link" ? other.mesh : []));
-    write(socket, { name, mesh, observes, dataDir, version: VERSION, beats: true, repairs: true, links });
+    const problems = problemListOf(runtimeOf(node).host.problems.list());
+    write(socket, { name, mesh, observes, dataDir, version: VERSION, beats: true, repairs: true, links, problems });
     void answer(socket, node, local, load).finally(() => socket.end());
   };
   const server = await listenForCommands(node.dataDir, accept);

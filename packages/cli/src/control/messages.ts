@@ -5,8 +5,10 @@
  * The node first describes itself in a `Greeting`. The `mesh` process answers with an `Order`, which holds the
  * command's arguments. Then the node sends the command's output, and finally its exit code.
  */
+
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
+import type { ProblemList } from "@meshwork/base";
 import type { Finding, Remains } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
 import type { Io } from "../terminal/io.js";
@@ -17,6 +19,8 @@ export interface Greeting extends Pick<MeshNode, "name" | "mesh" | "observes" | 
   readonly beats?: boolean;
   /** Whether the node takes `Findings`. Nodes of earlier versions do not. */
   readonly repairs?: boolean;
+  /** The node's open problems. Nodes of earlier versions have no such list. */
+  readonly problems?: ProblemList;
   /** The names of the meshes that are linked with the node's mesh. */
   readonly links?: readonly string[];
 }

@@ -94,12 +94,12 @@ export class AlertWatch {
     this.#model.rosters.askDue();
     const loopDelayMs = this.#loop.count === 0 ? lateMs : Math.max(0, this.#loop.max / 1e6 - LOOP_RESOLUTION_MS);
     this.#loop.reset();
-    const { alerts, rosters, outages, clock } = this.#model;
+    const { alerts, rosters, outages, problems, clock } = this.#model;
     outages.update();
     const alerted = alerts.subjectsOf("M027");
     const ofSites = rosterFactsOf(rosters.copies, clock.nowMs()).flatMap((roster) => judgeRoster(roster, alerted));
     const judged = judge(this.#facts.collect(loopDelayMs));
-    const verdicts = [...ofSites, ...judged, ...lastingVerdicts(this.#model, judged)];
+    const verdicts = [...ofSites, ...judged, ...problems.judge(), ...lastingVerdicts(this.#model, judged)];
     alerts.apply(verdicts.map((verdict) => outages.excuse(verdict)));
     // Dismiss the death alert of a site that has since been retired, or has got an allowance.
     for (const { id, mesh, sinceMs } of alerts.deaths())

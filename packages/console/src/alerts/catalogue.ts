@@ -471,6 +471,31 @@ export const ALERT_RULES = {
     outage: "excuses-target",
     traits: ["about-data", "capped", "returns-on-rise", "posts-rise"],
   },
+  M038: {
+    title: "Node reports an error",
+    severity: "error",
+    meaning:
+      "A node has an open problem that loses or refuses events, or that keeps clients from working, and no other alert reports it. All nodes with the same kind of problem share one alert.",
+    advice: "Read the problem's message and advice in the Alerts tab, or with `mesh status`.",
+    unit: "nodes",
+    raiseAfterMs: 0,
+    clearAfterMs: 0,
+    outage: "no-excuse",
+    traits: ["about-data", "capped", "returns-on-rise", "posts-rise", "own-end"],
+  },
+  M039: {
+    title: "Node reports a lasting problem",
+    severity: "warn",
+    meaning:
+      "A node has an open problem that lasts until its cause is gone, and no other alert reports it. All nodes with the same kind of problem share one alert.",
+    advice: "Read the problem's message and advice in the Alerts tab, or with `mesh status`.",
+    unit: "nodes",
+    // The console asks a node with such a problem every 15 s, so a short problem sends no message.
+    raiseAfterMs: 30_000,
+    clearAfterMs: 0,
+    outage: "excuses",
+    traits: ["capped", "returns-on-rise", "posts-rise", "own-end", "chaos"],
+  },
 } as const satisfies Record<string, AlertRule>;
 
 export type AlertCode = keyof typeof ALERT_RULES;

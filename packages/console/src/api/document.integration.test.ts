@@ -190,6 +190,7 @@ test("the answer of every operation conforms to the document", async () => {
   for (aheadMs = 70_000; (await harness.get<AlertList>("/api/alerts")).alerts.length === 0; aheadMs += 3_000)
     await new Promise((resolve) => setTimeout(resolve, 25));
   await ask(200, "GET", "/api/alerts");
+  await ask(200, "GET", "/api/problems");
   for (const action of ["acknowledge", "dismiss"]) await ask(200, "POST", `/api/alerts/1/${action}`);
   await ask(200, "POST", `${NODE}/profile`, { durationMs: 100 });
   await ask(200, "DELETE", NODE);

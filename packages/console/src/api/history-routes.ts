@@ -53,8 +53,15 @@ export function historyRoutes(routes: OpenAPIHono, { model }: ApiContext): void 
   });
 }
 
-/** Lists, acknowledges and dismisses alerts. */
-export function alertRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
+const MAX_PROBLEMS = 500;
+
+/** Lists the open problems, and lists, acknowledges and dismisses alerts. */
+export function alertRoutes(routes: OpenAPIHono, { model, firstLookMs }: ApiContext): void {
+  routes.openapi(alertEndpoints.problems, async (c) => {
+    await Promise.all([model.live.awaitStats(firstLookMs), model.problems.hurry()]);
+    return c.json(model.problems.view(MAX_PROBLEMS), 200);
+  });
+
   routes.openapi(alertEndpoints.alerts, (c) => {
     const { alerts: tracker, clock } = model;
     const list = { counts: tracker.counts(), alerts: tracker.ofWeek(), rules: tracker.rules() };

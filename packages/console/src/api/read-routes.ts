@@ -22,7 +22,7 @@ export function readRoutes(routes: OpenAPIHono, context: ApiContext): void {
 
   routes.openapi(endpoints.cluster, async (c) => {
     const checked = model.rosters.firstAnswers().then(() => model.poller.judged());
-    await Promise.all([look(), model.poller.hurryKeepers(), checked]);
+    await Promise.all([look(), model.poller.hurryKeepers(), model.problems.hurry(), checked]);
     const cluster = model.cluster();
     const { incoming } = (c.env ?? {}) as { readonly incoming?: IncomingMessage };
     return c.json({ ...cluster, readOnly: cluster.readOnly || mayOnlyRead(incoming) }, 200);

@@ -10,11 +10,15 @@
  * 3. An acknowledged finding stays in the sentence, but no longer makes the state `warn` or `bad`. The same holds for
  *    findings that a chaos run causes.
  * 4. A site that is offline within its allowance is no finding. The summary only lists it.
+ * 5. An error or a condition of a node is a finding at once. When an alert reports it, the alert takes its place. If
+ *    that alert is dismissed, the finding counts as acknowledged.
  */
+
 import type { Site } from "@meshwork/node";
 import { ALERT_RULES, hasTrait } from "../alerts/catalogue.js";
 import type { Verdict } from "../alerts/verdict.js";
 import type { DeathFacts } from "../live/deaths.js";
+import type { Trouble } from "../problems/problem-alerts.js";
 import type { AlertView, ClusterHealth } from "../schemas/api-types.js";
 import type { RosterFacts } from "../sites/roster-facts.js";
 import { siteFindings } from "./site-findings.js";
@@ -37,6 +41,9 @@ export interface HealthFacts {
   readonly alerts: readonly AlertView[];
   /** The problems that have not lasted long enough to raise their alerts. */
   readonly coming?: readonly Verdict[];
+  readonly troubles?: readonly Trouble[];
+  /** The leaves that have problems, but have not sent their list. */
+  readonly unansweredLeaves?: readonly Affected[];
   /** The sites that are offline within their allowance. */
   readonly offline?: readonly Site[];
   /** The time since the start of a chaos run that is in progress or has just ended. It is 0 if there is no such run. */
@@ -67,6 +74,7 @@ interface Finding {
 const SUSPECTED_ADVICE = "Other nodes are checking. The mesh decides within seconds whether the node is alive.";
 const UNCHECKED_ADVICE =
   "Check whether the keeper is overloaded, is cut off from the console, or has more topics or groups than it can report.";
+const UNANSWERED_ADVICE = "Run `mesh status` on the leaf.";
 const ALONE_ADVICE = "This node reaches no other node, so check its own connection first.";
 /** The summary names at most this many offline sites. The page Sites lists all of them. */
 const MAX_OFFLINE = 5;
@@ -81,7 +89,17 @@ export function healthOf(facts: HealthFacts): ClusterHealth {
 }
 
 function sentenceOf(facts: HealthFacts): ClusterHealth {
-  const { live, leaves = 0, suspected, unchecked = [], coming = [], offline = [], alerts, chaosMs } = facts;
+  const {
+    live,
+    leaves = 0,
+    suspected,
+    unchecked = [],
+    coming = [],
+    offline = [],
+    troubles = [],
+    alerts,
+    chaosMs,
+  } = facts;
   const unresolved = alerts.filter(({ state }) => state !== "resolved");
   const deaths = deathsIn(facts, unresolved);
   const findings = [
@@ -93,7 +111,15 @@ function sentenceOf(facts: HealthFacts): ClusterHealth {
       live.size + leaves,
       SUSPECTED_ADVICE,
     ),
-    ...unresolved.filter(({ code }) => code !== "M012" && code !== "M027").map(findingOf),
+    ...unresolved.filter(({ code }) => code !== "M012" && code !== "M027").map((alert) => findingOf(alert, troubles)),
+    ...troubleFindings(troubles.filter((trouble) => !unresolved.some((alert) => reports(alert, trouble)))),
+    ...nodesThat(
+      "did not send the list of open problems",
+      "warn",
+      facts.unansweredLeaves ?? [],
+      live.size + leaves,
+      UNANSWERED_ADVICE,
+    ),
     ...coming.flatMap(earlyFindingOf),
     ...siteFindings(
       facts.rosters ?? [],
@@ -194,7 +220,28 @@ function nodesThat(
   ];
 }
 
-function findingOf(alert: AlertView): Finding {
+const reports = ({ code, node, cause }: AlertView, { reportedBy }: Trouble): boolean =>
+  reportedBy?.code === code && reportedBy.node === node && reportedBy.cause === cause;
+
+/** Returns one finding for each kind of problem. */
+function troubleFindings(troubles: readonly Trouble[]): Finding[] {
+  return [...new Map(troubles.map((trouble) => [trouble.problem.kind, trouble])).values()].map(
+    ({ problem, headline }) => {
+      const ofKind = troubles.filter((trouble) => trouble.problem.kind === problem.kind);
+      return {
+        text: headline,
+        advice: problem.advice,
+        state: problem.severity === "error" ? "bad" : "warn",
+        names: ofKind.map(({ node }) => node).sort(),
+        forMs: Math.max(...ofKind.map(({ forMs }) => forMs)),
+        isAcknowledged: ofKind.every(({ reportedBy }) => reportedBy !== undefined),
+      };
+    },
+  );
+}
+
+function findingOf(alert: AlertView, troubles: readonly Trouble[]): Finding {
+  const reportsError = troubles.some((trouble) => trouble.problem.severity === "error" && reports(alert, trouble));
   const { code, title, headline, node, mesh, by, severity, state, badForMs, advice, call, about } = alert;
   const names = node !== null ? [node] : by.length > 0 ? by : mesh !== null ? [mesh] : [];
   return {
@@ -205,7 +252,7 @@ function findingOf(alert: AlertView): Finding {
     names,
     forMs: badForMs,
     advice,
-    state: severity === "error" ? "bad" : "warn",
+    state: severity === "error" || reportsError ? "bad" : "warn",
     isAcknowledged: state === "acknowledged",
   };
 }

@@ -4,6 +4,7 @@
  * collected too. All figures come from these sources, and a missing figure is never replaced by an estimate. Each
  * console has one `LiveState`, whose `close()` ends all subscriptions and timers.
  */
+
 import type { DirectoryChange, MeshNode, NodeStats, RemoteDirectoryEntry } from "@meshwork/node";
 import type { ManagedNode } from "@meshwork/supervisor";
 import type { IntakeSpan } from "@meshwork/telemetry";
@@ -14,6 +15,7 @@ import type { SupervisorClient } from "../ports/supervisor-client.js";
 import type { BootTrace, LinkView, NodeDetail, NodeView } from "../schemas/api-types.js";
 import { isLive } from "../schemas/node-states.js";
 import type { NodeStatuses } from "../status/node-statuses.js";
+import { ownStatsOf } from "../status/own-stats.js";
 import type { VersionClock } from "../store/version-clock.js";
 import { isRevokedIn, passViewOf } from "./admission.js";
 import { Attention } from "./attention.js";
@@ -222,7 +224,7 @@ export class LiveState {
   }
 
   #tick(): void {
-    this.#onStats(this.#options.node.id, this.#options.node.stats());
+    this.#onStats(this.#options.node.id, ownStatsOf(this.#options.node));
     this.observers.askDissenters();
     this.#polls += 1;
     if (this.#polls % (SUPERVISOR_POLL_MS / OWN_STATS_MS) === 0) void this.#listProcesses();

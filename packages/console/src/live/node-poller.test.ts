@@ -53,7 +53,7 @@ test("keepers and this node are asked once a minute, and other members every ten
   await pass(1_200_000);
   expect(["office", "own", "till"].map(countOf)).toEqual([20, 20, 2]);
   expect(answerOf("till")).toBeDefined();
-  expect(mesh.disks).toEqual(Array(20).fill("office"));
+  expect(mesh.disks.toSorted()).toEqual([...Array(20).fill("office"), "till", "till"]);
 });
 
 test("an open page makes only keepers and this node answer more often", async () => {
@@ -63,7 +63,7 @@ test("an open page makes only keepers and this node answer more often", async ()
     await new Promise(setImmediate);
   }
   expect(["office", "own", "till"].map(countOf)).toEqual([40, 40, 1]);
-  expect(mesh.disks).toHaveLength(10);
+  expect(mesh.disks.toSorted()).toEqual([...Array(10).fill("office"), "till"]);
 });
 
 test("a member whose events wait for a keeper is asked once a minute", async () => {

@@ -1,19 +1,21 @@
 /**
- * Asks the nodes for the figures of their topics, and the keepers for their free disk space. The answers go into the
- * nodes' statuses, so that the alerts and the metrics of topics need no telemetry.
+ * Asks the nodes for the figures of their topics, for their problems and for their free disk space. The answers go
+ * into the nodes' statuses, so that the alerts and the metrics of topics need no telemetry.
  *
  * 1. Once a minute, the poller asks the keepers, the console's own node, and writers whose events have not reached a
  *    keeper about their topics. While a dashboard is open, it asks every 15 s.
  * 2. Other members are asked in turn, each at most every ten minutes.
- * 3. Each keeper is asked about its disk once a minute.
+ * 3. Keepers are asked for their stats once a minute, and other members every ten minutes. A node whose problems need
+ *    attention is asked for its stats every 15 s, and about its topics as often as a keeper.
  * 4. A client can make the poller hurry. The cluster summary needs the keepers, and the list of topics needs all nodes.
  * 5. A keeper without a current answer counts as unchecked. So does a keeper whose answer was truncated and may hide a
  *    problem.
  *
  * `ConsoleModel` owns the poller, which holds one schedule for each node that is well.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
-import { forEachLimited } from "@meshwork/base";
+import { forEachLimited, needsAttention } from "@meshwork/base";
 import type { MeshNode, NodeStats } from "@meshwork/node";
 import { mayHideTrouble, TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
 import type { ConsoleClock } from "../ports/clock.js";
@@ -40,7 +42,7 @@ const OVERDUE_MS = 90_000;
 const FIRST_ANSWER_MS = FRESH_MS;
 /** A node that has not answered is asked again after this time. */
 const AGAIN_MS = 15_000;
-/** The limit of concurrent queries. It applies separately to topics, to disks, and to a hurried round. */
+/** The limit of concurrent queries. It applies separately to topics, to stats, and to a hurried round. */
 const MAX_ASKING = 16;
 /** How long the poller waits for an answer. A keeper on a slow uplink may need this long. */
 const TIMEOUT_MS = 10_000;
@@ -84,7 +86,7 @@ interface Schedule {
   node: PolledNode;
   readonly firstSeenAtMs: number;
   askedAtMs: number;
-  diskAskedAtMs: number;
+  statsAskedAtMs: number;
   asking: Promise<void> | undefined;
   /** True if the node does not know the query, because it has no topics. */
   isUnable?: boolean;
@@ -92,8 +94,10 @@ interface Schedule {
 
 const NEVER = Number.NEGATIVE_INFINITY;
 
+const isTroubled = ({ problems }: NodeStatus): boolean => problems?.value.open.some(needsAttention) === true;
+
 const isOften = ({ keeps, isOwn, status }: PolledNode, topics = status.answer?.value): boolean =>
-  keeps || isOwn || topics?.some(({ waiting }) => waiting > 0) === true;
+  keeps || isOwn || isTroubled(status) || topics?.some(({ waiting }) => waiting > 0) === true;
 
 /** Returns how long a node's answer counts as current. */
 const currentMsOf = (node: PolledNode, topics?: readonly TopicFigures[]): number =>
@@ -107,6 +111,14 @@ function dueAtMsOf({ node, askedAtMs, firstSeenAtMs }: Schedule, isWatched: bool
   return askedAtMs + (hasAnswered ? (isWatched ? WATCHED_MS : OFTEN_MS) : AGAIN_MS);
 }
 
+function statsDueAtMsOf({ node: { keeps, isOwn, status }, statsAskedAtMs, firstSeenAtMs }: Schedule): number {
+  // While a client watches the console, the problems arrive with the stream of stats.
+  const lastMs = Math.max(statsAskedAtMs, status.stats?.atMs ?? NEVER);
+  if (isTroubled(status)) return lastMs + WATCHED_MS;
+  if (keeps) return statsAskedAtMs + OFTEN_MS;
+  return isOwn ? Number.POSITIVE_INFINITY : Math.max(lastMs + RARELY_MS, firstSeenAtMs + OFTEN_MS);
+}
+
 export class NodePoller {
   /** Called when a node answers with the figures of at least one topic. */
   onAnswer: () => void = () => {};
@@ -118,7 +130,7 @@ export class NodePoller {
   readonly #options: NodePollerOptions;
   #schedules = new Map<string, Schedule>();
   #asking = 0;
-  #askingDisks = 0;
+  #askingStats = 0;
   #round: { readonly atMs: number; readonly result: Promise<HurriedRound> } | undefined;
 
   constructor(options: NodePollerOptions) {
@@ -138,9 +150,12 @@ export class NodePoller {
     const due = schedules.filter((schedule) => schedule.asking === undefined && dueAtMs(schedule) <= nowMs);
     due.sort((one, other) => Number(isOften(other.node)) - Number(isOften(one.node)) || dueAtMs(one) - dueAtMs(other));
     for (const schedule of due.slice(0, MAX_ASKING - this.#asking)) schedule.asking = this.#askTopics(schedule, nowMs);
-    const disks = schedules.filter(({ node, diskAskedAtMs }) => node.keeps && diskAskedAtMs + OFTEN_MS <= nowMs);
-    disks.sort((one, other) => one.diskAskedAtMs - other.diskAskedAtMs || 0);
-    for (const schedule of disks.slice(0, MAX_ASKING - this.#askingDisks)) void this.#askDisk(schedule, nowMs);
+    const stats = schedules.filter((schedule) => statsDueAtMsOf(schedule) <= nowMs);
+    stats.sort(
+      (one, other) =>
+        Number(other.node.keeps) - Number(one.node.keeps) || one.statsAskedAtMs - other.statsAskedAtMs || 0,
+    );
+    for (const schedule of stats.slice(0, MAX_ASKING - this.#askingStats)) void this.#askStats(schedule, nowMs);
   }
 
   /** Adds schedules for new nodes, and removes those of departed nodes. Returns all schedules. */
@@ -149,7 +164,7 @@ export class NodePoller {
     this.#schedules = new Map();
     for (const node of this.#options.nodes()) {
       if (!node.isWell) continue;
-      const first = { firstSeenAtMs: nowMs, askedAtMs: NEVER, diskAskedAtMs: NEVER, asking: undefined };
+      const first = { firstSeenAtMs: nowMs, askedAtMs: NEVER, statsAskedAtMs: NEVER, asking: undefined };
       this.#schedules.set(node.id, Object.assign(before.get(node.id) ?? first, { node }));
       // The node may have become a keeper, whose answers expire sooner.
       node.status.shortenAnswer(currentMsOf(node));
@@ -169,12 +184,18 @@ export class NodePoller {
     if (typeof topics === "object" && this.#schedules.has(schedule.node.id)) this.#take(schedule.node, topics);
   }
 
-  async #askDisk(schedule: Schedule, nowMs: number): Promise<void> {
-    schedule.diskAskedAtMs = nowMs;
-    this.#askingDisks++;
+  async #askStats(schedule: Schedule, nowMs: number): Promise<void> {
+    schedule.statsAskedAtMs = nowMs;
+    this.#askingStats++;
     const stats = await this.#options.askStats(schedule.node.id, TIMEOUT_MS);
-    this.#askingDisks--;
-    if (stats !== undefined) schedule.node.status.takeDisk(stats.disk, nowMs);
+    this.#askingStats--;
+    if (stats === undefined) return;
+    const { status, keeps, isOwn } = schedule.node;
+    const wasTroubled = isTroubled(status);
+    // The console's own list also has the problems of its process, which these stats may lack.
+    if (!isOwn) status.takeProblems(stats.problems, nowMs);
+    // The disk's figures of a node that is asked rarely would expire between two answers.
+    if (keeps || wasTroubled || isTroubled(status)) status.takeDisk(stats.disk, nowMs);
   }
 
   #take(node: PolledNode, topics: readonly TopicFigures[]): void {

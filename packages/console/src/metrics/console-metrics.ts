@@ -15,7 +15,7 @@ import type { NodeStatus } from "../status/node-status.js";
 import { writeConsole } from "./console-families.js";
 import { Exposition } from "./exposition.js";
 import { HttpRequests } from "./http-requests.js";
-import { type KnownNode, writeNode } from "./node-families.js";
+import { type KnownNode, writeLeaf, writeNode } from "./node-families.js";
 import { ReportIntake } from "./report-intake.js";
 
 export interface ConsoleMetricsOptions {
@@ -170,6 +170,8 @@ export class ConsoleMetrics {
       names.add(name);
       writeNode(out, name, node, nowMs);
     }
+    const { known } = this.#options.model.problems.leaves;
+    for (const leaf of known.slice(0, this.#options.maxNodes ?? DEFAULT_MAX_NODES)) writeLeaf(out, leaf);
     out.add("meshwork_console_nodes_exported", {}, names.size);
     out.add("meshwork_console_nodes_left_out", {}, nodes.length - names.size);
   }

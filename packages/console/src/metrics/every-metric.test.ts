@@ -56,6 +56,7 @@ const STATS = statsOf(office, {
   kafka: { requests: { Produce: 218 }, refusals: 219 },
   disk: { freeBytes: 212, sizeBytes: 213 },
   overflows: { requests: 214 },
+  problems: { open: [], leftOut: 441, counts: { error: { "disk-full": 220 }, warning: { typo: 221 } } },
   telemetryDropped: 215,
   eventLoopDelayP99Ms: 216_000,
   activeViews: { mesh1: [till.id] },

@@ -2,6 +2,7 @@
  * Writes the metric families that have a `node` label. A scrape queries no node, but serves the last figures in the
  * node's status. The ages of the node's record, report and stats are exported as metrics too.
  */
+import type { ProblemList } from "@meshwork/base";
 import { METRIC, type Metric } from "@meshwork/node/parts";
 import { type Figure, MAX_LABEL_VALUES, NODE_ROWS, TOPIC_ROWS } from "../status/figures.js";
 import { ageOf, type NodeStatus } from "../status/node-status.js";
@@ -31,6 +32,19 @@ export function writeNode(out: Exposition, name: string, node: KnownNode, nowMs:
   write(out, labels, NODE_ROWS, (field, row) => status.last(field) ?? (record && row.estimate?.(record.value)));
   for (const [topic, { figures }] of [...status.lastTopics()].slice(0, MAX_LABEL_VALUES))
     write(out, { ...labels, topic }, TOPIC_ROWS, (field) => figures[field]);
+}
+
+/** A leaf has series only for its open problems. */
+export function writeLeaf(
+  out: Exposition,
+  leaf: Record<"name" | "mesh" | "type", string> & { list: ProblemList },
+): void {
+  const { name: node, mesh, type, list } = leaf;
+  const rows = [
+    ["error", METRIC.errors],
+    ["warning", METRIC.warnings],
+  ] as const;
+  write(out, { node, mesh, type }, rows, (severity) => new Map(Object.entries(list.counts[severity])));
 }
 
 function write<Field, Row extends Metric>(

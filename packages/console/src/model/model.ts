@@ -3,6 +3,7 @@
  * history and alerts. From this data it builds the cluster summary, and the snapshots and deltas that the console
  * streams to its clients. `startConsole` owns the model.
  */
+
 import { availableParallelism, loadavg } from "node:os";
 import type { MeshNode } from "@meshwork/node";
 import type { IntakeSpan } from "@meshwork/telemetry";
@@ -27,6 +28,7 @@ import type { ConsoleClock } from "../ports/clock.js";
 import type { Repairs } from "../ports/repairs.js";
 import type { ChaosController, TestController } from "../ports/run-controllers.js";
 import type { AuthorityFiles, DemoSwitch, SupervisorClient } from "../ports/supervisor-client.js";
+import { ProblemWatch } from "../problems/problem-watch.js";
 import type {
   BootTrace,
   ClusterHealth,
@@ -59,6 +61,7 @@ import { Outages } from "./outages.js";
 const STREAM_MESSAGES = 100;
 const STREAM_EVENTS = 100;
 const STREAM_MARKS = 200;
+const SUMMARY_PROBLEMS = 5;
 /**
  * Alerts need time to resolve after a chaos run has ended. For this long, the health summary still attributes them to
  * the run.
@@ -150,6 +153,7 @@ export class ConsoleModel {
   readonly poller: NodePoller;
   readonly rosters: Rosters;
   readonly outages: Outages;
+  readonly problems: ProblemWatch = new ProblemWatch(this);
   readonly topics: TopicOverview = new TopicOverview(this);
   readonly pulses: TopicPulses = new TopicPulses(this);
   readonly checks: TopicChecks = new TopicChecks(this);
@@ -333,6 +337,7 @@ export class ConsoleModel {
       bindings,
       host: { cores: availableParallelism(), load: Math.round(loadavg()[0]! * 10) / 10 },
       alerts: this.alerts.counts(),
+      problems: this.problems.view(SUMMARY_PROBLEMS),
       sites: this.rosters.totals(),
       topics: this.topics.totals(),
       framesSentPerMinute: sum((stats) => stats.framesSentPerMinute),
@@ -367,6 +372,8 @@ export class ConsoleModel {
       deaths: deathsOf(this.live, this.node, nowMs, (death) => this.outages.explains(death)).filter(
         ({ id }) => !this.alerts.hasDismissedDeath(id),
       ),
+      troubles: this.problems.troubles(),
+      unansweredLeaves: this.problems.leaves.unanswered(nowMs),
       coming: this.alerts.coming,
       alerts: this.alerts.views(),
       chaosMs: chaos === undefined || nowMs - (chaos.endedMs ?? nowMs) > CHAOS_ECHO_MS ? 0 : nowMs - chaos.beganMs,
@@ -492,6 +499,7 @@ export class ConsoleModel {
       alertsPending: this.alerts.pending,
       sites: this.rosters.size,
       outages: this.outages.size,
+      nodeProblems: this.problems.size,
       topicChecks: this.poller.size,
       topicPulses: this.pulses.size,
       completenessChecks: this.checks.size,
@@ -508,6 +516,7 @@ export class ConsoleModel {
 
   close(): void {
     this.webhook?.close();
+    this.problems.close();
     this.tables.close();
     this.pulses.close();
     this.checks.close();

@@ -2,8 +2,10 @@
  * Schemas and endpoints of alerts. alerts/catalogue.ts defines when the console raises each kind of alert, and gives
  * each kind a stable code.
  */
+
 import { z } from "@hono/zod-openapi";
 import { fails, get, idParams, post } from "./endpoint-parts.js";
+import { MeshProblems } from "./problem-schemas.js";
 import { ageMs, count, unknownOr } from "./schema-parts.js";
 
 /** The topic, and optionally the group, that an alert or a health problem concerns. */
@@ -105,6 +107,12 @@ export const AlertList = z
   .openapi("AlertList");
 
 export const alerts = get("/api/alerts", AlertList, "The alerts of the last week, newest first, and the alert rules");
+
+export const problems = get(
+  "/api/problems",
+  MeshProblems,
+  "The open problems of all nodes and of the console, at most 500",
+);
 
 export const acknowledge = post("/api/alerts/{id}/acknowledge", AlertView, "The acknowledged alert", {
   request: { params: idParams },

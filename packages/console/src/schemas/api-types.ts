@@ -2,6 +2,7 @@
  * Types of the console's API for the dashboard and the `mesh` command (`@meshwork/console/api-types`). Nothing here
  * exists at run time. The schemas define the types and explain their fields.
  */
+
 import type { z } from "@hono/zod-openapi";
 import type * as alerts from "./alert-schemas.js";
 import type * as chaos from "./chaos-schemas.js";
@@ -11,6 +12,7 @@ import type * as demo from "./demo-schemas.js";
 import type * as histories from "./history-schemas.js";
 import type * as overviews from "./overview-schemas.js";
 import type * as people from "./people-schemas.js";
+import type * as problems from "./problem-schemas.js";
 import type * as profiles from "./profile-schemas.js";
 import type * as repairs from "./repair-schemas.js";
 import type * as schemas from "./schemas.js";
@@ -97,6 +99,7 @@ export type FigurePoint = z.infer<typeof histories.FigurePoint>;
 export type CpuLines = z.infer<typeof histories.CpuLines>;
 export type NodeFigures = z.infer<typeof histories.NodeFigures>;
 export type AlertView = z.infer<typeof alerts.AlertView>;
+export type MeshProblems = z.infer<typeof problems.MeshProblems>;
 export type AlertCounts = z.infer<typeof alerts.AlertCounts>;
 export type AlertRuleView = z.infer<typeof alerts.AlertRuleView>;
 export type AlertList = z.infer<typeof alerts.AlertList>;

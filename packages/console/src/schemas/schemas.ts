@@ -8,11 +8,13 @@
  * - An unknown value is `null`, never 0.
  * - Ids have 64 lower-case hex digits, trace ids 32 and span ids 16.
  */
+
 import { z } from "@hono/zod-openapi";
 import { MeshRules } from "./admission-schemas.js";
 import { About, AlertCounts, AlertView } from "./alert-schemas.js";
 import { HistoryMark } from "./history-schemas.js";
 import { BootState, NodeView, RuntimeView } from "./node-schemas.js";
+import { MeshProblems } from "./problem-schemas.js";
 import { ageMs, count, PathView, unknownOr } from "./schema-parts.js";
 import { SiteTotals } from "./site-schemas.js";
 
@@ -425,6 +427,8 @@ export const ClusterSummary = z
     /** The number of cores of the console's machine, and its load average over the last minute. */
     host: z.object({ cores: count, load: z.number().nonnegative() }),
     alerts: AlertCounts,
+    /** The five most urgent problems of the nodes. `GET /api/problems` lists more. Older consoles lack this field. */
+    problems: MeshProblems.optional(),
     /** The site counts, added up over the rosters of all meshes. Null if no mesh has a roster. */
     sites: unknownOr(SiteTotals),
     /**

@@ -1,16 +1,18 @@
 /**
  * Holds the newest figures of one node, with their ages. They come from four sources:
  * - The node renews its membership record at its refresh interval.
- * - It sends stats while a client watches the console. The poller also reads each keeper's disk from its stats.
+ * - It sends stats while a client watches the console. The poller also reads its problems and its disk from its stats.
  * - It sends a report once a minute, if this console is its telemetry collector.
  * - It answers the poller's queries about its topics.
  *
  * The sources are merged only here. A figure has the value of the newest source that knows it. Alerts use only current
  * values, whereas `GET /metrics` serves the last value together with the age of each source.
  */
+import { type ProblemList, problemListOf } from "@meshwork/base";
 import type { DirectoryEntry, NodeStats } from "@meshwork/node";
 import { METRIC, type NodeMetric } from "@meshwork/node/parts";
 import type { TopicFigures } from "@meshwork/protocol";
+import { ReportedProblems } from "../schemas/problem-schemas.js";
 import { figureOf, type NodeField, type NodeFigures, type TopicReport, topicReportOf, updated } from "./figures.js";
 import type { NodeReport } from "./report.js";
 
@@ -44,6 +46,7 @@ export interface Readers<T> {
   readonly stats?: (stats: NodeStats) => T | undefined;
   readonly report?: (report: NodeReport) => T | undefined;
   readonly disk?: (figures: NodeFigures) => T | undefined;
+  readonly problems?: (list: ProblemList) => T | undefined;
   readonly record?: (record: MemberRecord) => T | undefined;
 }
 
@@ -72,6 +75,8 @@ export class NodeStatus {
   /** Only `NodeStatuses` sets the report, because it limits the number of reports. */
   report: Arrived<NodeReport> | undefined;
   answer: Arrived<readonly TopicFigures[]> | undefined;
+  /** The list does not expire, because a problem is open until its node says otherwise. */
+  problems: Arrived<ProblemList> | undefined;
   /** The mean CPU use over about a minute of stats. */
   cpuMeanCores: number | undefined;
   #disk: Arrived<NodeFigures> | undefined;
@@ -84,9 +89,17 @@ export class NodeStatus {
 
   takeStats(stats: NodeStats, atMs: number): void {
     this.cpuMeanCores = meanOf(this.cpuMeanCores, stats.cpuUsedCores, ageOf(this.stats, atMs) ?? 0);
-    this.stats = { value: stats, atMs, currentMs: STATS_CURRENT_MS };
+    const { problems, ...value } = stats;
+    this.stats = { value, atMs, currentMs: STATS_CURRENT_MS };
+    this.takeProblems(problems, atMs);
     // The disk's figures stay current longer than the stats. Otherwise an older value would return when these expire.
     if (stats.disk) this.takeDisk(stats.disk, atMs);
+  }
+
+  /** A node of an earlier version sends no list. An invalid list is ignored, and does not spoil the other figures. */
+  takeProblems(list: unknown, atMs: number): void {
+    const value = ReportedProblems.safeParse(list ?? problemListOf([])).data as ProblemList | undefined;
+    if (value !== undefined) this.problems = { value, atMs, currentMs: Number.POSITIVE_INFINITY };
   }
 
   takeDisk(disk: NodeStats["disk"], atMs: number): void {
@@ -143,6 +156,7 @@ export class NodeStatus {
     consider(this.stats, readers.stats);
     consider(this.report, readers.report);
     consider(this.#disk, readers.disk);
+    consider(this.problems, readers.problems);
     consider(this.record, readers.record);
     return newest && { value: newest.value, ageMs: Math.max(0, nowMs - newest.atMs) };
   }
@@ -185,10 +199,12 @@ const NO_TOPICS: ReadonlyMap<string, TopicStatus> = new Map();
 
 function readersOf<Field extends NodeField>(field: Field): Readers<NonNullable<NodeFigures[Field]>> {
   const { read, readRecord }: NodeMetric = METRIC[field];
+  const severity = field === "errors" ? "error" : field === "warnings" ? "warning" : undefined;
   const readers: Readers<unknown> = {
     stats: (stats) => figureOf(read?.(stats)),
     report: (report) => report[field],
     disk: (figures) => figures[field],
+    problems: ({ counts }) => severity && new Map(Object.entries(counts[severity])),
     record: (record) => figureOf(readRecord?.(record)),
   };
   return readers as Readers<NonNullable<NodeFigures[Field]>>;

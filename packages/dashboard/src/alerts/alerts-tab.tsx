@@ -1,6 +1,6 @@
 /**
- * The Alerts tab. It lists the open and acknowledged alerts, then the alerts that were resolved in the last week, and
- * then the alert rules.
+ * The Alerts tab. It lists the open and acknowledged alerts, the nodes' open problems, the alerts that were resolved
+ * in the last week, and the alert rules.
  */
 
 import type { AlertRuleView, AlertView } from "@meshwork/console/api-types";
@@ -18,11 +18,12 @@ import { routeHash } from "../state/route.js";
 import { causeHash } from "../state/topic-routes.js";
 import { SaveButtons } from "../tables/save-buttons.js";
 import { NumberCell, num, Table } from "../tables/table.js";
+import { ProblemsSection } from "./problems-section.js";
 
 export function AlertsTab({ data }: TabProps) {
   const { lastEventAtMs } = useLive();
   const [seen, setSeen] = useState(true);
-  const { alerts: counts } = data.cluster.value;
+  const { alerts: counts, problems, atMs } = data.cluster.value;
   // Repeat this request whenever the alert counts change. The response includes resolved alerts that are too old to be
   // in `data.alerts`. It also says how many nodes each alert rule covers.
   const rules = useApi(targetOf("GET /api/alerts"), JSON.stringify(counts));
@@ -70,6 +71,7 @@ export function AlertsTab({ data }: TabProps) {
         </ul>
         {shown.length > 0 && <SaveButtons rows={() => shown} />}
       </Section>
+      {problems && <ProblemsSection first={problems} atMs={atMs} receivedAtMs={data.cluster.receivedAtMs} />}
       {resolved.length > 0 && (
         <Section title={`Resolved within a week (${resolved.length})`}>
           <ResolvedTable alerts={resolved} />

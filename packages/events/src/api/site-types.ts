@@ -37,6 +37,8 @@ export interface Site {
   readonly isDiskLow?: boolean;
   /** True if the site is a present leaf whose disk is read-only. Absent otherwise. */
   readonly isDiskReadOnly?: boolean;
+  /** A present leaf with open problems has this number, which changes when its problems change. Absent otherwise. */
+  readonly problemsDigest?: number;
   /** The Unix time at which a keeper of the roster first saw or admitted the site. */
   readonly firstContactMs: number;
   /** The Unix time at which a keeper of the roster last saw the site. */

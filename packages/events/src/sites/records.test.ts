@@ -38,7 +38,7 @@ test("no damaged record makes the decoder or the list of sites throw", () => {
     ...{ mesh: "shop", witness: site, nowMs: () => 9, knowsMembers: () => true, contactOf: () => undefined },
     ...{
       isMember: () => false,
-      diskOf: () => ({}),
+      troublesOf: () => ({}),
       isRevoked: () => false,
       homeOf: () => undefined,
       mayBeReconnecting: () => false,

@@ -34,7 +34,7 @@ export interface Viewpoint {
   isMember(id: string): boolean;
   /** If the node is a leaf that is currently present, returns the name of its home. */
   homeOf(id: string): string | undefined;
-  diskOf(id: string): Pick<Site, "isDiskLow" | "isDiskReadOnly">;
+  troublesOf(id: string): Pick<Site, "isDiskLow" | "isDiskReadOnly" | "problemsDigest">;
   isRevoked(id: string): boolean;
   /** Whether the keeper has just started, and has not seen the site since. */
   mayBeReconnecting(id: string): boolean;
@@ -88,7 +88,7 @@ export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteV
     ...(version !== undefined && { version }),
     ...(isLeaf && { isLeaf }),
     ...(home !== undefined && { home }),
-    ...viewpoint.diskOf(id),
+    ...viewpoint.troublesOf(id),
     state,
     firstContactMs: Math.min(...contacts.map(({ firstMs }) => firstMs)),
     lastContactMs,

@@ -185,9 +185,13 @@ export class Witness {
         const home = members.homeOf?.(id);
         return home && (members.byId(home)?.name ?? home);
       },
-      diskOf: (id) => {
-        const { isDiskLow, isDiskReadOnly } = members.byId(id)?.record ?? {};
-        return { ...(isDiskLow && { isDiskLow }), ...(isDiskReadOnly && { isDiskReadOnly }) };
+      troublesOf: (id) => {
+        const { isDiskLow, isDiskReadOnly, problemsDigest } = members.byId(id)?.record ?? {};
+        return {
+          ...(isDiskLow && { isDiskLow }),
+          ...(isDiskReadOnly && { isDiskReadOnly }),
+          ...(problemsDigest && { problemsDigest }),
+        };
       },
       isRevoked: (id) => access.admissionOf(self.mesh)?.isRevoked(id) === true,
       mayBeReconnecting: (id) => !this.#seen.has(writerOf(id)) && clock.nowMs() - this.#startedAtMs < RECONNECT_MS,

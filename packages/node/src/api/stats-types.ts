@@ -1,4 +1,5 @@
 /** Defines the statistics that a node reports about itself. */
+import type { ProblemList } from "@meshwork/base";
 import type { StreamStats } from "./stream-types.js";
 import type { TopicStats } from "./topic-types.js";
 
@@ -97,6 +98,11 @@ export interface NodeStats {
   readonly kafka?: { readonly requests: Readonly<Record<string, number>>; readonly refusals: number };
   /** The statistics of a leaf's uplink. Absent if the node is not a leaf. */
   readonly leaf?: LeafStats;
+  /**
+   * The node's open problems. In a mesh with an authority, only the node itself and operators get their subjects and
+   * messages. Nodes of older versions do not report this field.
+   */
+  readonly problems?: ProblemList;
   /** Sizes of the node's internal collections, by name. A size that keeps growing indicates a leak. */
   readonly sizes: Readonly<Record<string, number>>;
 }

@@ -4,19 +4,27 @@
  * must use this filter.
  */
 
-import { parseTopicKey } from "@meshwork/protocol";
+import { withoutDetails } from "@meshwork/base";
+import { type Hello, parseTopicKey } from "@meshwork/protocol";
 import type { Transport } from "@meshwork/transport";
 import type { NodeStats } from "../api/types.js";
 import type { Swarm } from "../config/meshes.js";
 import type { Directories } from "./directories.js";
 
+interface Authorities {
+  of(mesh: string): object | undefined;
+  isOperator(mesh: string, peerId: string, hello: Hello | undefined): boolean;
+}
+
 export class PeerViews {
   readonly #swarms: readonly Swarm[];
   readonly #transport: Transport;
   readonly #directories: Directories;
+  readonly #authorities: Authorities;
 
   /** `topics` has the gossip swarm of each mesh that this node has joined or observes. */
-  constructor(swarms: readonly Swarm[], transport: Transport, directories: Directories) {
+  constructor(swarms: readonly Swarm[], transport: Transport, directories: Directories, authorities: Authorities) {
+    this.#authorities = authorities;
     this.#swarms = swarms;
     this.#transport = transport;
     this.#directories = directories;
@@ -50,8 +58,11 @@ export class PeerViews {
    * Returns this node's stats without the meshes and nodes that the peer may not see. Totals over all meshes are kept,
    * because they identify no node.
    */
-  visible(peerId: string, stats: NodeStats): NodeStats {
+  visible(peerId: string, all: NodeStats): NodeStats {
     const { isWhole, hasMesh, hasNode } = this.of(peerId);
+    const { problems } = all;
+    const hidesDetails = problems?.open.length && !(isWhole && this.#isTrusted(peerId));
+    const stats = hidesDetails ? { ...all, problems: withoutDetails(problems) } : all;
     if (isWhole) return stats;
     const { activeViews, relayedLinks, topics, streams } = stats;
     return {
@@ -61,6 +72,14 @@ export class PeerViews {
       ...(topics && { topics: only(topics, (key) => hasMesh(parseTopicKey(key).mesh)) }),
       ...(streams && { streams: only(streams, (_, { peer }) => hasNode(peer)) }),
     };
+  }
+
+  /** Whether the peer is an operator of each mesh of this node that has an authority. The other meshes have no rules. */
+  #isTrusted(peerId: string): boolean {
+    const hello = this.#transport.peer(peerId)?.hello;
+    return this.#swarms.every(
+      ({ mesh }) => this.#authorities.of(mesh) === undefined || this.#authorities.isOperator(mesh, peerId, hello),
+    );
   }
 }
 

@@ -14,13 +14,14 @@ export function leafHandlers(
   { identity, transport, liveness }: LeafParts,
   leaf: Leaf,
   status: AnswerStatus,
-  readStats: () => NodeStats,
+  statsFor: (peerId: string) => NodeStats,
 ): Readonly<Record<string, Handler>> {
   return {
     [LEAF_OPERATIONS.news]: () => leaf.visitAgain(),
-    [LEAF_OPERATIONS.usage]: () => {
-      const { uptimeMs, disk, leaf: { sentBytes, receivedBytes, bytesPerMonth } = {} } = readStats();
-      return { body: JSON.stringify({ uptimeMs, disk, sentBytes, receivedBytes, bytesPerMonth }) };
+    [LEAF_OPERATIONS.usage]: ({ from }) => {
+      const { uptimeMs, disk, problems, leaf: { sentBytes, receivedBytes, bytesPerMonth } = {} } = statsFor(from.id);
+      const usage = { uptimeMs, disk, sentBytes, receivedBytes, bytesPerMonth };
+      return { body: JSON.stringify(problems?.open.length ? { ...usage, problems } : usage) };
     },
     [LEAF_OPERATIONS.dial]: async ({ body }) => {
       const { id, addresses, relayUrl } = LEAF_DIAL.decode(body);

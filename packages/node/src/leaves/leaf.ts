@@ -35,6 +35,7 @@ import { LeafDialer } from "./leaf-dialer.js";
 import { LeafDisk } from "./leaf-disk.js";
 import { LeafMembers } from "./leaf-members.js";
 import { ask, type LeafParts } from "./leaf-parts.js";
+import { LeafProblems } from "./leaf-problems.js";
 import { presenceAt } from "./proofs.js";
 import { Uplink } from "./uplink.js";
 
@@ -56,6 +57,7 @@ export class Leaf {
   readonly #file: HomesFile;
   readonly #uplink: Uplink;
   readonly #disk: LeafDisk;
+  readonly #problems = new LeafProblems(() => this.#parts.problems.list());
   #list = { digest: 0, isPartial: true, topics: [] as readonly string[] };
   #isOutdated = false;
   #replacements = 0;
@@ -101,6 +103,7 @@ export class Leaf {
       this.#crossCheckAtMs = performance.now() + crossCheckDelayMs(this.#file.crossCheckedAtMs, Date.now());
     this.join(seeds);
     void this.#disk.watch();
+    this.#problems.watch(() => this.visitAgain());
     void this.#run();
   }
 
@@ -187,7 +190,7 @@ export class Leaf {
     }
     const visit = LEAF_VISIT.encode({
       ...choice.wishes,
-      presence: wantsHome ? presenceAt(parts, id, this.#disk.flags) : undefined,
+      presence: wantsHome ? presenceAt(parts, id, { ...this.#disk.flags, ...this.#problems.announce() }) : undefined,
       keepersDigest: this.#list.digest,
       charterSerial: admissions.of(options.mesh)?.serial,
     });
@@ -330,6 +333,7 @@ export class Leaf {
     this.#wake();
     this.#uplink.stop();
     this.#disk.stop();
+    this.#problems.stop();
     this.dialer.stop();
     this.members.stop();
   }

@@ -26,12 +26,16 @@ const presenceMessage = (home: string, record: Uint8Array): Buffer =>
 export const statusMessage = (question: Uint8Array, answer: Uint8Array): Buffer =>
   Buffer.concat([Buffer.from(`meshwork leaf status ${question.length}\0`), question, answer]);
 
-export function presenceAt({ identity, directories, labels }: LeafParts, home: string, disk: DiskFlags): LeafPresence {
+export function presenceAt(
+  { identity, directories, labels }: LeafParts,
+  home: string,
+  troubles: DiskFlags & Pick<NodeRecord, "problemsDigest">,
+): LeafPresence {
   const record = encodeRecord(
     stableRecord({
       ...directories.resolve(identity.id).record,
       ...labels.current,
-      ...disk,
+      ...troubles,
       addresses: [],
     }),
   );

@@ -5,8 +5,9 @@
  * `close()` ends the node. It leaves the mesh, drains its handlers, closes its connections and flushes telemetry. Each
  * step has a time limit.
  */
+
 import type { Duplex } from "node:stream";
-import { allSettled, MeshError } from "@meshwork/base";
+import { allSettled, MeshError, problemListOf } from "@meshwork/base";
 import type { Events } from "@meshwork/events";
 import { checkedSignal, codeOf, describe, textOf } from "@meshwork/events/values";
 import { type ClientAddress, type DirectoryEntry, parseSeedList, TOPIC_OPERATIONS } from "@meshwork/protocol";
@@ -225,21 +226,19 @@ export class NodeRuntime implements MeshNode, PartRuntime {
       leaves: this.#leaves,
     });
     this.host = createPartHost(this, this.events, components.print);
+    const views = new PeerViews(swarms, transport, directories, admissions);
+    const statsFor = (peerId: string) => views.visible(peerId, this.#stats.read());
     const status = this.events.peerHandlers.requests[TOPIC_OPERATIONS.status]!;
     if (leaf === undefined) this.#leaves.open(this.#handlers, this.#streams);
     else
-      for (const [operation, handler] of Object.entries(leafHandlers(leafParts, leaf, status, () => this.stats())))
+      for (const [operation, handler] of Object.entries(leafHandlers(leafParts, leaf, status, statsFor)))
         this.#handlers.register(operation, handler);
 
     // Create the components that answer peers' queries about this node.
-    const views = new PeerViews(swarms, transport, directories);
     this.#directoryAnswers = new DirectoryAnswers({ mesh: this.mesh, directories, links: admissions.links, views });
     this.#telemetryForwarder = new TelemetryForwarder(transport, swarms, directories, views);
     this.#stats = new NodeStatsSource({ node: this, options, transport, telemetry, figures: () => this.#figures() });
-    this.#statsServer = new StatsServer(
-      (peerId) => views.visible(peerId, this.#stats.read()),
-      (watched) => this.#stats.watched(watched),
-    );
+    this.#statsServer = new StatsServer(statsFor, (watched) => this.#stats.watched(watched));
     observeNode(telemetry, transport, swarms, directories, this.#stats);
     this.#unsubscribe = transport.onEvent((event) => this.#onTransportEvent(event));
   }
@@ -626,6 +625,7 @@ export class NodeRuntime implements MeshNode, PartRuntime {
       directorySize: this.directory.size,
       ...(this.#leaf && { leaf: this.#leaf.stats() }),
       ...this.#parts.stats(),
+      problems: problemListOf(this.#components.problems.list()),
       overflows: {
         calls: this.#calls.refused,
         ...transport.shares.overflows(),

@@ -4,6 +4,8 @@
  * modify their arguments. A patch cannot set a value to null, which is acceptable because a node's statistics contain
  * no nulls.
  */
+import { isDeepStrictEqual } from "node:util";
+
 export type JsonObject = { readonly [key: string]: unknown };
 
 /** Returns a patch that turns `before` into `after`. The patch is `{}` if they are equal. */
@@ -15,7 +17,7 @@ export function createMergePatch(before: JsonObject, after: JsonObject): JsonObj
     if (isObject(value) && isObject(old)) {
       const inner = createMergePatch(old, value);
       if (Object.keys(inner).length > 0) changed.push([key, inner]);
-    } else if (!Array.isArray(value) || !isSameList(value, old)) changed.push([key, value]);
+    } else if (!isDeepStrictEqual(value, old)) changed.push([key, value]);
   }
   for (const [key, old] of Object.entries(before))
     if (old !== undefined && own(after, key) === undefined) changed.push([key, null]);
@@ -42,8 +44,3 @@ export function isObject(value: unknown): value is JsonObject {
 
 /** Ignores inherited properties such as `__proto__`. */
 const own = (object: JsonObject, key: string) => (Object.hasOwn(object, key) ? object[key] : undefined);
-
-/** Compares lists of primitives. Lists of objects always count as changed. */
-function isSameList(list: readonly unknown[], old: unknown): boolean {
-  return Array.isArray(old) && old.length === list.length && list.every((item, at) => item === old[at]);
-}

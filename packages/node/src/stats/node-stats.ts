@@ -17,7 +17,7 @@ import { RateWindow } from "./rate-window.js";
 const UNWATCHED_MS = 30_000;
 
 /** The figures that the node's other components contribute to its stats. */
-export interface PartFigures extends Pick<NodeStats, "kafka"> {
+export interface PartFigures extends Pick<NodeStats, "kafka" | "problems"> {
   readonly activeViews: NodeStats["activeViews"];
   readonly relayedLinks: NonNullable<NodeStats["relayedLinks"]>;
   readonly relay: NodeStats["relay"];

@@ -46,6 +46,11 @@ interface NodeRow<L> extends Row<L> {
   readonly measure?: (node: Measurements) => ReadingOf<L>;
   /** Returns the attributes that explain the measured value. They are not labels in Prometheus. */
   readonly explain?: (node: Measurements) => Readonly<Record<string, string>> | undefined;
+  /**
+   * If true, the node exports 0 for each value of the label that it has exported before and no longer reads. A collector
+   * would otherwise keep the last number. The label must have a fixed set of values.
+   */
+  readonly zeroesEnded?: true;
   /** Names the code that exports the figure, if the loop over the table must not export it. */
   readonly exportedBy?: "telemetry" | "collectionSizes";
   /** Reads the figure from the node's membership record. */

@@ -35,6 +35,18 @@ function sizeOf(collection: string, prometheus: string, help: string, read = (of
   return gauge(name, unit, prometheus, { help, attributes, read, exportedBy: "collectionSizes" });
 }
 
+/** Creates the row of one severity. Both severities are served under one name. */
+const problems = (severity: "error" | "warning") =>
+  gauge("mesh.problems", "{problem}", "meshwork_node_problems", {
+    help: "Open problems of the node or leaf. The kinds are listed in docs/reference/problems.md",
+    label: [ATTR.problemKind, "kind"],
+    attributes: { [ATTR.problemSeverity]: severity },
+    labels: { severity },
+    omitsZero: true,
+    zeroesEnded: true,
+    read: (stats) => stats.problems && Object.entries(stats.problems.counts[severity]),
+  });
+
 const ofSinks = ({ name, unit, description: help }: MetricDefinition, prometheus: string) =>
   counter(name, unit, prometheus, { help, exportedBy: "telemetry" });
 
@@ -192,6 +204,8 @@ export const METRIC = {
     help: "Connections, logins and requests that the Kafka port has refused. The node's log gives the reasons",
     read: ({ kafka }) => kafka?.refusals,
   }),
+  errors: problems("error"),
+  warnings: problems("warning"),
   diskFreeBytes: gauge("mesh.disk.free", "By", "meshwork_node_disk_free_bytes", {
     help: "Free space on the disk of the data directory",
     read: ({ disk }) => disk?.freeBytes,

@@ -71,12 +71,22 @@ export function observeNode(
   const metrics = METRICS.filter((row) => row.of === "node").filter(
     (row) => (row.measure ?? row.read) && !row.exportedBy,
   );
+  const zeroes = new Map(metrics.filter((row) => row.zeroesEnded).map((row) => [row, new Map<string, number>()]));
   observeAll(meter, metrics, (observe) => {
     const members = swarms.map(({ mesh }) => [mesh, directories.of(mesh)?.size ?? 0] as const);
     const node = { stats: stats.read(), transport, members, loopDelay: stats.reportedLoopDelay() };
-    for (const metric of metrics)
-      observe(metric, metric.measure ? metric.measure(node) : metric.read?.(node.stats), metric.explain?.(node));
+    for (const metric of metrics) {
+      const reading = metric.measure ? metric.measure(node) : metric.read?.(node.stats);
+      observe(metric, withZeroes(reading, zeroes.get(metric)), metric.explain?.(node));
+    }
   });
+}
+
+/** Adds the reading's labels to `zeroes`, and returns a reading that has all labels of `zeroes`. */
+function withZeroes(reading: Reading, zeroes: Map<string, number> | undefined): Reading {
+  if (zeroes === undefined || typeof reading !== "object") return reading;
+  for (const [label] of reading) zeroes.set(label, 0);
+  return [...new Map([...zeroes, ...reading])];
 }
 
 /** Exports the figures of the topics on the node's disk. A node that stores no topics sends none of these metrics. */

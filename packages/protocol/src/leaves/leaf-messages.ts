@@ -32,7 +32,7 @@ export const LEAF_OPERATIONS = {
   dial: "mesh.leaf.dial",
   /** A keeper of the roster asks a leaf, through the leaf's home, where the leaf's log ends. */
   status: "mesh.leaf.status",
-  /** A console asks a leaf for its disk and its traffic, because a leaf sends no stream of statistics. */
+  /** A console asks a leaf for its disk, traffic and problems, because a leaf sends no stream of statistics. */
   usage: "mesh.leaf.usage",
   /** A home uses this streaming operation to tell a keeper of the roster which leaves connect and disconnect. */
   report: "mesh.leaf.report",

@@ -58,6 +58,7 @@ test("records and envelopes", () => {
     isDiskReadOnly: true,
     hasArchive: true,
     holdsDelays: true,
+    problemsDigest: 7,
     admitsGuests: true,
     servesRelay: true,
   });

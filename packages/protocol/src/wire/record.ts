@@ -86,6 +86,8 @@ export interface NodeRecord {
   readonly isDiskLow?: true;
   /** True if the node is a leaf whose disk is read-only. `isDiskLow` is then true too. */
   readonly isDiskReadOnly?: true;
+  /** A leaf with open problems sets this number, and changes it when the problems change. */
+  readonly problemsDigest?: number;
   /** True if the node has a bucket or a directory in which it can archive topics. */
   readonly hasArchive?: true;
   /** True if the node admits guests from linked meshes. In a closed mesh, earlier versions admit no guests. */
@@ -175,6 +177,7 @@ const RECORD = new Message({
   isDiskReadOnly: optional(flag(32)),
   hasArchive: optional(flag(33)),
   holdsDelays: optional(flag(34)),
+  problemsDigest: optional(uint(35)),
 });
 
 /**
@@ -238,6 +241,7 @@ function slim(fields: ReturnType<typeof RECORD.read>): NodeRecord {
     ...(fields.takesLeaves ? { takesLeaves: true } : {}),
     ...(fields.isDiskLow ? { isDiskLow: true } : {}),
     ...(fields.isDiskReadOnly ? { isDiskReadOnly: true } : {}),
+    ...(fields.problemsDigest ? { problemsDigest: fields.problemsDigest } : {}),
     ...(fields.hasArchive ? { hasArchive: true } : {}),
     ...(admitsGuests ? { admitsGuests } : {}),
     ...(servesRelay ? { servesRelay } : {}),
