@@ -37,7 +37,7 @@ export function commandsPage([, ...commands]) {
     "",
     "## Common flags",
     "",
-    "A command [finds the node or console](../how-to/operations.md#which-node-answers) on its machine without any flag. To choose another one, every command that uses a mesh takes these flags. A command that works on one node of this machine, such as `mesh invite` or `mesh backup`, takes only `--mesh`, `--node` and `--data-dir`. Most commands take `--json`.",
+    "A command [finds the node or console](../how-to/monitoring.md#which-node-answers) on its machine without any flag. To choose another one, every command that uses a mesh takes these flags. A command that works on one node of this machine, such as `mesh invite` or `mesh backup`, takes only `--mesh`, `--node` and `--data-dir`. Most commands take `--json`.",
     "",
     ...table(
       ["Flag", "Meaning"],

@@ -10,7 +10,7 @@ export function problemsPage() {
   return [
     "# Problems",
     "",
-    "A problem is something that a node finds wrong, such as a full disk. This page says what each kind of problem means, and what to do about it. [Monitoring](../how-to/monitoring.md) shows how to watch a mesh.",
+    "A problem is something that a node finds wrong, such as a full disk. This page says what each kind of problem means, and what to do about it. [Monitoring](../how-to/monitoring.md#problems) says where you see the open problems.",
     "",
     ...table(
       ["severity", "meaning"],

@@ -277,7 +277,6 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     before: ["mesh config set MESH_ID=shop MESH_NODE_TYPE=office"],
     meanwhile: [[/^mesh topics/, "mesh node", "mesh append sales --data tea"]],
   },
-  "docs/how-to/profile.md": { before: CLUSTER },
   "docs/how-to/rules.md": {
     before: ["mesh authority create shop --closed", "mesh node --mesh shop --type office --keep sales"],
   },
@@ -331,7 +330,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     ],
   },
   "docs/how-to/monitoring.md": { before: CLUSTER },
-  "docs/how-to/operations.md": {
+  "docs/how-to/demo.md": {
     meanwhile: [[/node\.dead/, "kill -9 $(mesh describe NAME --json | jq .process.pid)"]],
   },
   "docs/internals/releasing.md": {

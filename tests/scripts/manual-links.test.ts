@@ -64,7 +64,8 @@ const RELEASED_LINKS = `how-to/across-networks.md how-to/archive.md how-to/clien
   how-to/close-a-mesh.md#a-lost-data-directory how-to/close-a-mesh.md#a-node-that-needs-a-new-ticket
   how-to/configuration.md how-to/connect-meshes.md how-to/console.md#alerts-in-a-chat how-to/deploy.md#kubernetes
   how-to/deploy.md#systemd how-to/discovery.md how-to/leaves.md how-to/mqtt.md#limits how-to/postgres.md#as-a-service
-  how-to/retention.md how-to/sites.md operations.md#what-the-console-keeps troubleshooting.md`.split(/\s+/);
+  how-to/retention.md how-to/sites.md operations.md#what-the-console-keeps troubleshooting.md
+  how-to/operations.md#what-the-console-keeps`.split(/\s+/);
 
 test("the links in released messages lead to pages and headings that exist", () => {
   expect(RELEASED_LINKS.filter((link) => !exists(`docs/${link}`))).toEqual([]);

@@ -30,7 +30,7 @@ const RELEASED_NAMES = `alerts api architecture archive-format buckets chaos com
   how-to/mqtt how-to/node-file how-to/postgres how-to/profile how-to/retention how-to/rules how-to/run-topics
   how-to/share-work how-to/sites how-to/tables how-to/testing how-to/write-a-node lab measurements membership
   monitoring/README monitoring/metrics operations production releasing security simulation soak topic-logs tour
-  troubleshooting upgrade when-to-use`.split(/\s+/);
+  troubleshooting upgrade when-to-use how-to/operations reference/telemetry`.split(/\s+/);
 
 test("every released name of a page still prints a page", async () => {
   for (const name of RELEASED_NAMES) expect((await mesh(["manual", name])).out, name).toMatch(/^# (?!Moved)/);

@@ -26,6 +26,8 @@ const FOLDERS = { guide: "Guide", "how-to": "Tasks", reference: "Reference", int
 /** Released versions had these pages for contributors in the package. */
 const INTERNAL_NAMES =
   "architecture chaos dependencies gossip interop lab membership releasing simulation soak testing topic-logs week";
+/** Maps the names that released versions had to the pages that now have their text. */
+const ALIASES = new Map(Object.entries({ operations: "monitoring", profile: "monitoring", telemetry: "monitoring" }));
 /** Each promise and exception of the guarantees ends with an id, which only the tests need. */
 const HIDDEN_ID = / <!-- [a-z/-]+ -->$/gm;
 
@@ -60,7 +62,8 @@ function contents(directory: string): string {
 /** A page is also found under the wrong folder, because earlier versions had other folders. */
 function pageText(directory: string, name: string): string {
   const path = name.replace(/^docs\//, "").replace(/(\.md)?(#.*)?$/, "");
-  const wanted = lastPartOf(path.replace(/^(monitoring\/)?README$/, "monitoring"));
+  const given = lastPartOf(path.replace(/^(monitoring\/)?README$/, "monitoring"));
+  const wanted = ALIASES.get(given) ?? given;
   const names = namesIn(directory);
   for (const each of [...names.filter((one) => one === path), ...names.filter((one) => lastPartOf(one) === wanted)]) {
     const page = readPage(directory, each);

@@ -1,5 +1,5 @@
 /**
- * The flags with which a command finds its mesh (docs/how-to/operations.md#commands). A command says how it uses a
+ * The flags with which a command finds its mesh (docs/how-to/monitoring.md#commands). A command says how it uses a
  * mesh, and gets all its flags from here, so that they have the same names and meanings everywhere.
  */
 import { type Command, Option } from "commander";

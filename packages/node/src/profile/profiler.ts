@@ -2,7 +2,7 @@
  * Takes a CPU profile of this process. It first measures the normal load without sampling, and then starts V8's sampler
  * through an inspector session inside the process. No port is opened.
  *
- * Sampling at 1 kHz takes 3 % of a core, mostly on a thread of its own (docs/how-to/profile.md). To limit that cost, a
+ * Sampling at 1 kHz takes 3 % of a core, mostly on a thread of its own (docs/how-to/monitoring.md#profile-a-node). To limit that cost, a
  * process takes one profile at a time, for 60 s at most. After a profile, the process refuses new profiles for as long
  * as that profile took, so it samples at most half of the time. All nodes in the process share these limits. The
  * inspector module is loaded only when the first profile is requested. No session or profile data is kept after a

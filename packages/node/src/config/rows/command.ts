@@ -249,7 +249,7 @@ export const CONSOLE = {
     kind: "number",
     unit: "share",
     default: "1",
-    text: "A factor for the amount of traces and history that the console holds in memory. See docs/how-to/operations.md#what-the-console-keeps.",
+    text: "A factor for the amount of traces and history that the console holds in memory. See docs/how-to/monitoring.md#what-the-console-keeps.",
   },
   MESH_CONSOLE_JOURNAL_BYTES: {
     kind: "number",
