@@ -1,5 +1,5 @@
 /**
- * Tracks the events that were on the local disk and are now gone. There are two kinds:
+ * Tracks the events that are no longer on the local disk. There are two kinds:
  *
  * 1. Deleted events were removed on purpose. They still count as seen, so that the node does not pull them again.
  * 2. Lost events disappeared with a part of the disk. They do not count as seen, so the node pulls them again.
@@ -27,37 +27,49 @@ import { inAllHeads } from "./losses.js";
 import { beforeOldest, checkFile } from "./recovery.js";
 
 const LOST = "lost";
-export const DELETED = "deleted";
+const DELETED = "deleted";
 const ELSEWHERE = "elsewhere";
 const FORGONE = "forgone";
 
 /**
- * Returns the events of the log's newest files, if those files have vanished. The file `deleted` then lists events
+ * Returns the events of the log's newest files, if those files no longer exist. The file `deleted` then lists events
  * that no remaining file knows of. That happens in a copy that was made while a compaction replaced the files.
  */
-export function vanishedAtEnd(deleted: Position, known: Position): Position {
-  const vanished = deleted.without(known);
-  // A branch without any vanished event proves nothing. Its gaps may be events that the log has never received.
-  for (const writer of [...vanished.writers])
-    for (const { incarnation, n, gaps } of vanished.endsOf(writer))
-      if (gaps.count < n) vanished.add(writer, incarnation, 1, n);
-  return vanished.without(known);
+export function missingAtEnd(deleted: Position, known: Position): Position {
+  const missing = deleted.without(known);
+  // A branch without any missing event proves nothing. Its gaps may be events that the log has never received.
+  for (const writer of [...missing.writers])
+    for (const { incarnation, n, gaps } of missing.endsOf(writer))
+      if (gaps.count < n) missing.add(writer, incarnation, 1, n);
+  return missing.without(known);
+}
+
+/** What the lists and the headers say about a log's absent events when the log opens. */
+export interface AbsenceEvidence {
+  readonly lost: Position;
+  /** The forgone events, and the events before the oldest file that are not lost. */
+  readonly deleted: Position;
+  /** The forgone events whose loss the operator has accepted. */
+  readonly accepted: Position;
+  /** The part of `deleted` for whose deletion the log has no record. */
+  readonly unrecorded: Position;
+  /** The events that were lost once, and were pulled again into files that no longer exist. */
+  readonly lostAgain: Position;
+  /** The events of the newest files, if those files no longer exist. */
+  readonly missingAtEnd: Position;
+  /** Whether the file `deleted` exists. */
+  readonly hasDeletedList: boolean;
+  /** Whether the file `elsewhere` exists. */
+  readonly isElsewhere: boolean;
 }
 
 export class Absences {
   readonly #disk: Disk & LogDisk;
   #lost = new Position();
-  /** The events that precede the oldest file and are missing, although the log has no record of deleting them. */
-  #unexplained = new Position();
-  /** The events that were lost once, and were pulled again into files that are now missing too. */
-  #lostAgain = new Position();
   #forgone = new Position();
   #isElsewhere = false;
   /** The events that the log has deleted on purpose. */
   deleted = new Position();
-
-  /** The events of the newest files, if those files were gone when the log opened. */
-  vanishedAtEnd = new Position();
   readonly records: LossRecords;
 
   private constructor(disk: Disk & LogDisk, seen: Position) {
@@ -66,7 +78,12 @@ export class Absences {
   }
 
   /** `seen` is the log's own position. This method adds the forgone events to it. */
-  static async read(disk: Disk & LogDisk, files: readonly LogFile[], seen: Position, nowMs: number): Promise<Absences> {
+  static async read(
+    disk: Disk & LogDisk,
+    files: readonly LogFile[],
+    seen: Position,
+    nowMs: number,
+  ): Promise<{ absences: Absences; evidence: AbsenceEvidence }> {
     const absences = new Absences(disk, seen);
     const names = await disk.list();
     absences.#isElsewhere = names.includes(ELSEWHERE);
@@ -83,13 +100,20 @@ export class Absences {
     absences.#forgone = (await read(FORGONE)) ?? absences.#forgone;
     const deleted = await read(DELETED);
     await absences.#loadRecords(names, seen, deleted, nowMs);
-    if (deleted !== undefined) absences.vanishedAtEnd = vanishedAtEnd(deleted, seen).without(absences.#lost);
     await absences.#update(files);
-    absences.#unexplained = absences.deleted.without(deleted ?? absences.deleted);
-    absences.#unexplained.removeAll(absences.#forgone);
-    if (absences.#lost.count > 0)
-      absences.#lostAgain = await inAllHeads(disk, files, absences.#lost.sharedWith(await beforeOldest(disk, files)));
-    return absences;
+    const lost = absences.#lost;
+    const lostBeforeOldest = lost.count > 0 ? lost.sharedWith(await beforeOldest(disk, files)) : new Position();
+    const evidence: AbsenceEvidence = {
+      lost,
+      deleted: absences.deleted,
+      accepted: joinLosses(absences.records.accepted).events,
+      unrecorded: absences.deleted.without(deleted ?? absences.deleted).without(absences.#forgone),
+      lostAgain: await inAllHeads(disk, files, lostBeforeOldest),
+      missingAtEnd: missingAtEnd(deleted ?? new Position(), seen),
+      hasDeletedList: names.includes(DELETED),
+      isElsewhere: absences.#isElsewhere,
+    };
+    return { absences, evidence };
   }
 
   /** Loads the file `missing`. That file and the file `lost` each restore what the other file lacks. */
@@ -143,30 +167,6 @@ export class Absences {
   /** Stores an empty list of deleted events. Call this before the log creates its first file. */
   async begin(): Promise<void> {
     await this.#store(DELETED, new Position());
-  }
-
-  /**
-   * Returns a position that lists the events that a keeper should pull again. It covers only events from before the
-   * log's oldest file.
-   *
-   * A keeper without retention limits wants both the lost and the deleted events, because it is meant to hold the whole
-   * topic. A keeper with limits normally wants only the events of lost files. It wants the deleted events too if it
-   * deleted events before it became a keeper.
-   */
-  wantedBy(keeps: "everything" | "within limits"): Position {
-    const wanted = this.#lostAgain.copy();
-    wanted.merge(keeps === "everything" || this.#isElsewhere ? this.deleted : this.#unexplained);
-    return wanted.without(joinLosses(this.records.accepted).events);
-  }
-
-  /**
-   * Returns those of the wanted events that have vanished. The log has deleted the other wanted events on purpose, or
-   * has recorded their loss earlier.
-   */
-  vanishedOf(wanted: Position): Position {
-    const vanished = this.#lostAgain.copy();
-    vanished.merge(this.#unexplained);
-    return wanted.sharedWith(vanished);
   }
 
   /** The events that the log has lost at some time and has not deleted since. Some may have been pulled again. */

@@ -7,7 +7,7 @@
 import type { Batch } from "../batches/batch.js";
 import { type Disk, withFile } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
-import { vanishedAtEnd } from "./absences.js";
+import { missingAtEnd } from "./absences.js";
 import { logNames } from "./file-names.js";
 import { readFileHead } from "./log-file.js";
 import { joinLosses } from "./loss-format.js";
@@ -68,7 +68,7 @@ export class LogAudit {
     const recorded = records.unlisted(lost ?? new Position());
     const missing = union(records.unlisted(listed), recorded).without(excused);
     missing.merge(joinLosses(records.missing).events);
-    if (deleted !== undefined) missing.merge(vanishedAtEnd(deleted, union(listed, this.#found, givenUp, lost)));
+    if (deleted !== undefined) missing.merge(missingAtEnd(deleted, union(listed, this.#found, givenUp, lost)));
     const { distinctCount } = missing.without(this.#found).without(givenUp);
     return { missing: distinctCount, incomplete, accounted, damagedRecords };
   }

@@ -128,9 +128,9 @@ export class LogFiles {
         log.#sums = new SumsWriter(options.disk, name);
         return log.#zeros.cutLeftovers(file, size, zerosEnd);
       },
-      lose: (events, damage, vanished) => log.#loseNow(events, damage, vanished),
+      lose: (events, damage, missing) => log.#loseNow(events, damage, missing),
       skipNumbers: (count, name) => log.#skipNumbers(count, name),
-      dropIndex: (name) => log.#dropIndex(name),
+      retire: (name) => log.#dropIndex(name),
       onBadSector: (name, at) => log.#onBadSector(name, at),
       keepBound: (bound, stored) => {
         log.#bound = new BoundWriter(bound, options.clock, () => log.#end);
@@ -398,15 +398,15 @@ export class LogFiles {
   }
 
   /**
-   * Marks events as lost without a scan. With `damage`, the loss is reported. `vanished` holds those of the events that
+   * Marks events as lost without a scan. With `damage`, the loss is reported. `missing` holds those of the events that
    * were not deleted on purpose.
    */
-  async #loseNow(events: Position, damage: Damage | undefined, vanished = events): Promise<void> {
-    const losses = await this.#describe(vanished, damage?.file);
+  async #loseNow(events: Position, damage: Damage | undefined, missing = events): Promise<void> {
+    const losses = await this.#describe(missing, damage?.file);
     if (events.count > 0) await this.#exclusively(() => this.#lose(events, losses));
     if (damage === undefined) return;
     this.scans.skip(damage.file);
-    this.#options.onDamage(damage, vanished);
+    this.#options.onDamage(damage, missing);
   }
 
   /** Counts the next numbers of this node as lost events, because an unreadable end of the log may hold them. */
