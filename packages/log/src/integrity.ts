@@ -23,8 +23,11 @@ export class LogIntegrity {
     return this.#files.check();
   }
 
-  /** Like `check`, but for one file. It awaits `pause` with the size of each chunk before it reads that chunk. */
-  scrubFile(name: string, pause: (bytes: number) => Promise<void>): Promise<void> {
+  /**
+   * Like `check`, but for one file. It awaits `pause` with the size of each chunk before it reads that chunk. Resolves
+   * with the names of the files in which it has repaired a signature or a checksum.
+   */
+  scrubFile(name: string, pause: (bytes: number) => Promise<void>): Promise<string[]> {
     return scrubFile(this.#files, name, (bytes) => pause(bytes).then(() => this.#checkOpen()));
   }
 

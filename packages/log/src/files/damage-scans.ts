@@ -1,19 +1,22 @@
 /**
  * Scans the damaged files of a log, one at a time, and finds out which events they have lost.
  *
+ * Damaged bytes stay in their file, so each new process finds them again. They are not reported if the header of a
+ * later file shows that they cost no event.
+ *
  * Each `LogFiles` owns one instance, which remembers each place of damage that it has been told of.
  */
 import { LazySet } from "@meshwork/base";
 import { Position } from "../positions/position.js";
 import type { Damage } from "./log-file.js";
-import { filesWith, lostEvents, type snapshotOf } from "./losses.js";
+import { filesWith, hasLaterHead, lostEvents, type snapshotOf } from "./losses.js";
 
 /** The parts of `LogFiles` that scans need. */
 export interface ScannedLog {
   snapshot(): ReturnType<typeof snapshotOf>;
   /** Returns the events that the log has lost earlier, and those that it has deleted on purpose. */
   absent(): { readonly lost: Position; readonly deleted: Position };
-  /** Drops the file's index, and marks the events as lost. */
+  /** Marks the events as lost, drops the file's index, and makes sure that a later file follows. */
   lose(file: string, events: Position): Promise<void>;
   onDamage(damage: Damage, lost: Position): void;
   isClosed(): boolean;
@@ -82,7 +85,7 @@ export class DamageScans {
     // One scan finds all damage in a file, so a file is queued only once.
     if (this.#pending.has(file)) return;
     this.#pending.add(file);
-    let isKnown = false;
+    let [isKnown, isAccounted] = [false, false];
     const find = async () => {
       this.#pending.delete(file);
       isKnown = this.#scanned.has(file);
@@ -92,13 +95,14 @@ export class DamageScans {
       // it found from `seen`, so a lost event that is still in `snapshot.seen` is a new loss.
       const lost = isKnown ? all.sharedWith(snapshot.seen) : all;
       this.#scanned.add(file);
+      isAccounted = lost.count === 0 && (await hasLaterHead(snapshot, file));
       await this.#log.lose(file, lost);
       return lost;
     };
     // The scan fails if the file is deleted in the meantime. A failed scan counts as finding no lost events.
     const found = this.#queue.then(find).catch(() => new Position());
     this.#queue = found.then((lost) => {
-      if (lost.count > 0 || !(isGuess || isKnown)) this.#log.onDamage(damage, lost);
+      if (lost.count > 0 || !(isGuess || isKnown || isAccounted)) this.#log.onDamage(damage, lost);
     });
   }
 }

@@ -20,6 +20,7 @@ import { isCompacted, removeLogFile } from "./file-names.js";
 import type { Following } from "./following.js";
 import type { Indexes } from "./indexes.js";
 import { type Damage, type LogFile, withLogFile } from "./log-file.js";
+import { headOf } from "./losses.js";
 import type { LogFilesOptions } from "./options.js";
 import { checkFile, isKept, timesOf } from "./recovery.js";
 
@@ -211,6 +212,7 @@ export class Deletions {
       return !this.#log.isClosed() && next !== undefined && oldest?.name === name && oldest.size === size;
     };
     if (!isOldest()) return false;
+    await this.#scanIfHeadless(this.#log.files()[1]!);
     const proofs: [Proof, ...Proof[]] = [reason];
     if (confirmed ?? settled) {
       const events = await this.#eventsOfOldest();
@@ -232,6 +234,16 @@ export class Deletions {
       }),
     );
     return isDeleted;
+  }
+
+  /**
+   * Call this before a file becomes the oldest file. If its header is damaged, only the previous file can show which
+   * events it has lost. These events would count as deleted afterwards.
+   */
+  async #scanIfHeadless(file: LogFile): Promise<void> {
+    if ((await headOf(this.#options.disk, file)) !== undefined) return;
+    this.#log.report({ file: file.name, at: 0, bytes: 0 });
+    await this.#log.betweenScans(async () => {});
   }
 
   /**

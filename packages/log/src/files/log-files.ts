@@ -16,7 +16,7 @@ import type { Absences } from "./absences.js";
 import { DamageScans } from "./damage-scans.js";
 import { Deletions, sizeOf } from "./deletions.js";
 import { BoundWriter, type EndBound } from "./end-bound.js";
-import { nextName } from "./file-names.js";
+import { nextName, sequenceOf } from "./file-names.js";
 import { Following } from "./following.js";
 import { Indexes, indexHeadOf } from "./indexes.js";
 import { type Damage, encodeFileHead, type LogDisk, type LogFile, withLogFile } from "./log-file.js";
@@ -130,7 +130,7 @@ export class LogFiles {
       },
       lose: (events, damage, missing) => log.#loseNow(events, damage, missing),
       skipNumbers: (count, name) => log.#skipNumbers(count, name),
-      retire: (name) => log.#dropIndex(name),
+      retire: (name) => log.#loseFrom(name, new Position()),
       onBadSector: (name, at) => log.#onBadSector(name, at),
       keepBound: (bound, stored) => {
         log.#bound = new BoundWriter(bound, options.clock, () => log.#end);
@@ -319,7 +319,12 @@ export class LogFiles {
     const losses = await this.#describe(events, file);
     await this.#exclusively(async () => {
       await this.#dropIndex(file);
-      if (events.count > 0) await this.#lose(events, losses);
+      if (events.count > 0) return this.#lose(events, losses);
+      // The header of a new file shows to checks and to later processes that the damage has cost no event. Nobody knows
+      // that of unreadable bytes.
+      const last = this.#files.at(-1);
+      if (last === undefined || sequenceOf(last.name) > sequenceOf(file)) return;
+      if (!this.#options.sectors.has(last.name)) await this.#beginFileAfter(last).catch(() => {});
     });
   }
 

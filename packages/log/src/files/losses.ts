@@ -77,6 +77,13 @@ async function absentBetweenHeads({ disk, files, seen }: Snapshot, name: string)
   return expected.without(found);
 }
 
+/** Whether a file after the file `name` has an intact header, which lists all events that the file `name` should hold. */
+export async function hasLaterHead({ disk, files }: Snapshot, name: string): Promise<boolean> {
+  for (const file of files)
+    if (sequenceOf(file.name) > sequenceOf(name) && (await headOf(disk, file)) !== undefined) return true;
+  return false;
+}
+
 /**
  * Returns the files that should contain at least one of these events, according to the files' headers. The function
  * reads no batches.
@@ -120,6 +127,6 @@ export async function inAllHeads(disk: LogDisk, files: readonly LogFile[], event
  * Reads a file's header, and returns a position that lists the events that the log had seen before that file began.
  * Returns undefined if the header is damaged or the file is gone.
  */
-function headOf(disk: LogDisk, { name }: LogFile): Promise<Position | undefined> {
+export function headOf(disk: LogDisk, { name }: LogFile): Promise<Position | undefined> {
   return withLogFile(disk, name, async ({ head }) => head?.before).catch(ignoreMissing);
 }

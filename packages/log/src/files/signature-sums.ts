@@ -9,7 +9,7 @@
  * Readers then receive a batch with an invalid signature, and skip its events.
  */
 import { type Batch, HEAD_BYTES } from "../batches/batch.js";
-import { type Disk, ignoreMissing } from "../disk/disk.js";
+import { type Disk, ignoreMissing, withFile } from "../disk/disk.js";
 
 const ENTRY_BYTES = 12;
 /**
@@ -19,7 +19,7 @@ const ENTRY_BYTES = 12;
 const FEW_ENTRIES = 2_048;
 /** The maximum number of checksums that wait in memory, for each file that is being written. */
 export const MAX_BUFFERED_SUMS = 512;
-const SIGNATURE = { from: 8, to: 72 } as const;
+export const SIGNATURE = { from: 8, to: 72 } as const;
 const PRIME = 0x01000193;
 const NO_ENTRIES: Buffer = Buffer.alloc(0);
 
@@ -126,9 +126,7 @@ export class SumsWriter {
       larger.set(this.#entries);
       this.#entries = larger;
     }
-    this.#entries.writeUInt32BE(at, this.#used);
-    this.#entries.writeInt32BE(wordAt(bytes, SIGNATURE.to), this.#used + 4);
-    this.#entries.writeInt32BE(isIntact ? sumOf(bytes) : ~sumOf(bytes), this.#used + 8);
+    writeEntry(this.#entries, this.#used, at, bytes, isIntact);
     this.#used += ENTRY_BYTES;
     if (this.#used === MAX_BUFFERED_SUMS * ENTRY_BYTES) void this.flush();
   }
@@ -150,6 +148,34 @@ export class SumsWriter {
       await file.close();
     }
   }
+}
+
+function writeEntry(entries: Buffer, entry: number, at: number, batch: Buffer, isIntact: boolean): void {
+  entries.writeUInt32BE(at, entry);
+  entries.writeInt32BE(wordAt(batch, SIGNATURE.to), entry + 4);
+  entries.writeInt32BE(isIntact ? sumOf(batch) : ~sumOf(batch), entry + 8);
+}
+
+/**
+ * Replaces some checksums of the log file `name`. `heads` holds the first bytes of intact batches, by their offsets.
+ * Resolves with true if a checksum has changed.
+ */
+export function replaceSums(
+  disk: Pick<Disk, "open">,
+  name: string,
+  heads: ReadonlyMap<number, Buffer>,
+): Promise<boolean> {
+  return withFile(disk, sumsOf(name), async (file) => {
+    const stored = await file.read(0, await file.size());
+    const entries = Buffer.from(stored);
+    for (let entry = 0; entry <= lastEntry(entries); entry += ENTRY_BYTES) {
+      const at = entries.readUInt32BE(entry);
+      if (heads.has(at)) writeEntry(entries, entry, at, heads.get(at)!, true);
+    }
+    if (entries.equals(stored)) return false;
+    await file.write(entries, 0);
+    return true;
+  });
 }
 
 /**

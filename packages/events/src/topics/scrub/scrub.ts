@@ -209,13 +209,9 @@ export class Scrub {
 
   /** Checks the files beside a log: its lists of deleted and lost events, a Kafka ledger, and the passes of its writers. */
   async #checkRecords(replica: Replica, freshMs: number): Promise<void> {
-    const { host, folders } = this.#topics;
     // A failure with these files must not keep the scrub from reading the log.
     const report = (error: unknown): void => this.#reportUnreadable(replica.key, error);
-    for (const name of (await replica.log.integrity.restoreRecords().catch(report)) ?? []) {
-      host.report({ kind: "repaired", topic: replica.key, what: join(folders.of(replica.key).path, name) });
-      this.#count(replica.key);
-    }
+    this.#reportRepairs(replica.key, (await replica.log.integrity.restoreRecords().catch(report)) ?? []);
     if (replica.log.following.follower !== undefined) await replica.log.following.follower.check().catch(report);
     await this.#passes.restoreFile(replica.key, freshMs).catch(report);
     await this.#passes.run(replica).catch(report);
@@ -223,7 +219,7 @@ export class Scrub {
 
   async checkFile({ key, log }: Replica, name: string, pause: (bytes: number) => Promise<void>): Promise<void> {
     const losses = await log.integrity.countLosses();
-    await log.integrity.scrubFile(name, pause);
+    this.#reportRepairs(key, await log.integrity.scrubFile(name, pause));
     if ((await log.integrity.countLosses()) > losses) this.#count(key);
   }
 
@@ -232,6 +228,14 @@ export class Scrub {
     if (object === undefined) return;
     const head = await unlessAborted(replica.archive!.readBack.object(object), this.#stop.signal);
     if (head === undefined && number > replica.archive!.catalog.chain.expired) this.#count(replica.key);
+  }
+
+  #reportRepairs(key: string, names: readonly string[]): void {
+    const { host, folders } = this.#topics;
+    for (const name of names) {
+      host.report({ kind: "repaired", topic: key, what: join(folders.of(key).path, name) });
+      this.#count(key);
+    }
   }
 
   #count(key: string): void {
