@@ -1,4 +1,5 @@
 export { type Clock, REAL_CLOCK } from "@meshwork/base";
+export { type CheckedLog, checkLog } from "./backup/check-log.js";
 export type { FileCopy, OnUnreadable } from "./backup/file-copy.js";
 export { LogChecks, type LogsReport } from "./backup/log-checks.js";
 export { isLeftOut, Snapshot, type Tree } from "./backup/snapshot.js";
@@ -13,7 +14,6 @@ export * from "./disk/folder.js";
 export { makeDirectory, syncNewParents } from "./disk/make-directory.js";
 export { isNoSpace, isReadOnly, isUnwritable } from "./disk/no-space.js";
 export { createFile, giveTo, overwriteFile, replaceFile, syncName } from "./disk/whole-files.js";
-export { type Audited, LogAudit } from "./files/audit.js";
 export { MAX_WRITERS, type MayGrow } from "./files/batch-admission.js";
 export { deleteEvents, type Proof } from "./files/deletion-gate.js";
 export type { DeletionGuard } from "./files/deletion-guard.js";
@@ -27,7 +27,6 @@ export {
 } from "./files/end-bound.js";
 export type { LogFollower } from "./files/following.js";
 export type { HistoryOptions, LogArchive, OwedEvents } from "./files/history.js";
-export { inspectLog, type LogSummary } from "./files/inspect.js";
 export type { Beginning } from "./files/left-out.js";
 export { type Damage, encodeFileHead, type LogFile } from "./files/log-file.js";
 export {

@@ -5,7 +5,9 @@
 import { closeSync, fstatSync, openSync, readSync, type Stats } from "node:fs";
 import { lstat, readdir, realpath, stat } from "node:fs/promises";
 import { join, sep } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { type DiskFile, isLeftOut, type OnUnreadable, type Tree } from "@meshwork/log";
+import { isInUse } from "../control/node-directories.js";
 
 /** Symbolic links are followed, because an operator may have moved a folder such as `topics` to another disk. */
 export function diskTree(root: string, isWanted: (path: string) => boolean, report: OnUnreadable): Tree {
@@ -28,6 +30,13 @@ export function diskTree(root: string, isWanted: (path: string) => boolean, repo
       return listed;
     },
   };
+}
+
+/** Returns the function with which a backup or a check waits for the directory's node to finish a write. */
+export function pauseFor(directory: string): (ms: number) => Promise<void> {
+  // The lock does not show a node in another container, so wait for unfinished writes in any case, but briefly.
+  const maxPauseMs = isInUse(directory) ? Number.POSITIVE_INFINITY : 60;
+  return (ms) => sleep(Math.min(ms, maxPauseMs));
 }
 
 /** Returns what a link points to, or the reason not to follow the link. */

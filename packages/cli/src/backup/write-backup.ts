@@ -1,11 +1,10 @@
 /** Produces the bytes of a backup: the snapshots of the data directories, the settings, and the list. */
-import { setImmediate, setTimeout as sleep } from "node:timers/promises";
+import { setImmediate } from "node:timers/promises";
 import { reserveOf } from "@meshwork/events";
 import { BOUNDS_FOLDER, type FileCopy, NodeFolder, Snapshot, withFile } from "@meshwork/log";
 import { hasStaleBounds } from "@meshwork/node";
-import { isInUse } from "../control/node-directories.js";
 import { Contents, type Summary } from "./contents.js";
-import { diskTree, openToRead } from "./disk-tree.js";
+import { diskTree, openToRead, pauseFor } from "./disk-tree.js";
 import {
   ABOUT_ENTRY,
   type About,
@@ -44,10 +43,7 @@ export class BackupWriter {
       const skipsBounds = hasStaleBounds(directory);
       const isCopied = (path: string) => isWanted(path) && !(skipsBounds && path.startsWith(`${BOUNDS_FOLDER}/`));
       const tree = diskTree(directory, isCopied, onUnreadable);
-      // The lock does not show a node in another container, so wait for unfinished writes in any case, but briefly.
-      const maxPauseMs = isInUse(directory) ? Number.POSITIVE_INFINITY : 60;
-      const pause = (ms: number) => sleep(Math.min(ms, maxPauseMs));
-      return { directory, prefix, snapshot: new Snapshot({ tree, pause, onUnreadable }) };
+      return { directory, prefix, snapshot: new Snapshot({ tree, pause: pauseFor(directory), onUnreadable }) };
     };
     const { dataDir, consoleDir } = about;
     const ofConsole = consoleDir === undefined ? [] : [partOf(consoleDir, `${SETTINGS}${relativeToRoot(consoleDir)}/`)];

@@ -3,27 +3,14 @@ import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { attempt, MeshError } from "@meshwork/base";
 import { ArchivedWriters } from "@meshwork/events";
-import {
-  type Audited,
-  BOUNDS_FOLDER,
-  boundedNames,
-  boundPlaceOf,
-  inspectLog,
-  LogAudit,
-  type LogSummary,
-  NodeDisk,
-} from "@meshwork/log";
+import { BOUNDS_FOLDER, boundedNames, boundPlaceOf, type CheckedLog, checkLog, NodeDisk } from "@meshwork/log";
 import { hasStaleBounds, storedNodeId } from "@meshwork/node";
 import { isTopicName } from "@meshwork/protocol";
 import { knownMesh } from "../archive/known-mesh.js";
+import { pauseFor } from "../backup/disk-tree.js";
 
-/** A running node may delete or compact files during a check, so a topic that seems to lack events is read again. */
-const ATTEMPTS = 3;
-
-export interface CheckedTopic extends LogSummary, Pick<Audited, "missing" | "incomplete" | "damagedRecords"> {
+export interface CheckedTopic extends Omit<CheckedLog, "ids"> {
   readonly topic: string;
-  /** The damaged files whose events the node has received again. They are not listed in `damage`. */
-  readonly repaired: readonly string[];
   /** The ids of the writers for which the node has no valid pass. */
   readonly withoutPass: readonly string[];
 }
@@ -53,25 +40,20 @@ export function storedTopics(dataDir: string, realm = ""): string[] {
 /** Checks the topics of one data directory. It holds the verified passes of the realm that it has checked last. */
 export class DirectoryCheck {
   readonly #dataDir: string;
+  readonly #pause: (ms: number) => Promise<void>;
   #realm: { readonly path: string; readonly writers: ArchivedWriters | undefined } | undefined;
 
   constructor(dataDir: string) {
     this.#dataDir = dataDir;
+    this.#pause = pauseFor(dataDir);
   }
 
   async topic(topic: string): Promise<CheckedTopic> {
     const disk = new NodeDisk(join(this.#dataDir, "topics", topic));
     const { folder, name } = boundPlaceOf(topic);
     const bound = hasStaleBounds(this.#dataDir) ? undefined : { disk: new NodeDisk(join(this.#dataDir, folder)), name };
-    for (let attempts = 1; ; attempts++) {
-      const [audit, names] = [new LogAudit(), `${await disk.list()}`];
-      const summary = await inspectLog(disk, bound, audit.add);
-      const { accounted, ...audited } = await audit.finish(disk);
-      if (audited.missing > 0 && attempts < ATTEMPTS && names !== `${await disk.list()}`) continue;
-      const damage = summary.damage.filter(({ file }) => !accounted.includes(file));
-      const repaired = accounted.filter((name) => summary.damage.some(({ file }) => file === name));
-      return { topic, ...summary, ...audited, damage, repaired, withoutPass: this.#withoutPass(topic, audit.ids) };
-    }
+    const { ids, ...checked } = await checkLog({ prefix: `topics/${topic}/`, disk, bound, pause: this.#pause });
+    return { topic, ...checked, withoutPass: this.#withoutPass(topic, ids) };
   }
 
   #withoutPass(topic: string, ids: ReadonlySet<string>): string[] {

@@ -5,7 +5,7 @@
  * the earlier files and the files that describe the logs, up to `MAX_KEPT_BYTES`.
  */
 import { withFile } from "../disk/disk.js";
-import { LogAudit } from "../files/audit.js";
+import { LogAudit, RECORDS } from "../files/audit.js";
 import { decodeBound, type EndBound, isForeign, logFolderOfBound } from "../files/end-bound.js";
 import { endStateOf } from "../files/end-check.js";
 import { isLogName, nextName, sequenceOf } from "../files/file-names.js";
@@ -22,7 +22,6 @@ const BUFFER_FACTOR = 1.25;
 const MAX_CHECKED_BYTES = 1024 * 1024 * 1024;
 /** Beyond this limit, the batches of a log are still verified, but its missing events are not counted. */
 const MAX_KEPT_BYTES = 64 * 1024 * 1024;
-const RECORDS = ["lost", "deleted", "forgone", "missing"];
 
 interface CheckedFile extends LogFile {
   readonly events: number;
@@ -127,8 +126,11 @@ export class LogChecks {
 
 /** Leaves out damage whose events the node has already fetched again, because it does no harm. */
 async function damageOf({ files, audit, kept, bound }: CheckedLog): Promise<string[]> {
-  const audited = kept && (await audit.finish(memoryDisk(kept)));
   const sorted = [...files.keys()].sort().map((name) => files.get(name)!);
+  const disk = kept && memoryDisk(kept);
+  if (disk !== undefined)
+    for (const { name } of sorted) audit.addFile(name, (await withFile(disk, name, readFileHead))?.before);
+  const audited = disk && (await audit.finish(disk));
   const last = sorted.at(-1);
   const tail = last?.damage.find(({ at, bytes, isWhole }) => at + bytes === last.size && isWhole !== true);
   const damage = sorted.flatMap((file) => (audited?.accounted.includes(file.name) ? [] : file.damage));

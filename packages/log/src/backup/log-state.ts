@@ -123,11 +123,12 @@ async function measure(
   const lists = memoryDisk(new Map(loaded.map(({ path, content }) => [path.slice(prefix.length), content[0]!])));
   // The node rewrites the file `missing` by emptying it first.
   const isRewriting = loaded.some(({ path, size }) => size === 0 && path === `${prefix}missing`);
-  return isWhole && !isRewriting && (await areListsCurrent(lists, await withFile(disk, names[0]!, positionIn)));
+  if (!isWhole || isRewriting) return false;
+  return areListsCurrent(lists, (await withFile(disk, names[0]!, readFileHead))?.before);
 }
 
 /** Whether the lists of absent events explain exactly the events that came before the log's oldest file. */
-async function areListsCurrent(lists: ReadableDisk, beforeOldest: Position): Promise<boolean> {
+async function areListsCurrent(lists: ReadableDisk, beforeOldest: Position | undefined): Promise<boolean> {
   const read = (name: string) =>
     withFile(lists, name, positionIn).catch((error) => {
       if (codeOf(error) !== "ENOENT") throw error;
@@ -135,6 +136,8 @@ async function areListsCurrent(lists: ReadableDisk, beforeOldest: Position): Pro
   const [lost = new Position(), forgone = new Position(), deleted = beforeOldest] = await Promise.all(
     ["lost", "forgone", "deleted"].map(read),
   );
+  // A damaged header stays damaged, so it is no reason to wait.
+  if (beforeOldest === undefined || deleted === undefined) return true;
   const isWithin = (one: Position, other: Position) => one.without(other).without(lost).without(forgone).count === 0;
   return isWithin(deleted, beforeOldest) && isWithin(beforeOldest, deleted);
 }

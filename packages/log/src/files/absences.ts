@@ -17,6 +17,7 @@
  *
  * The file `missing` says which of the wanted events readers must be told about (`loss-records.ts`).
  */
+import { Serial } from "@meshwork/base";
 import { type Disk, withFile } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
 import { removeLogFile } from "./file-names.js";
@@ -65,6 +66,8 @@ export interface AbsenceEvidence {
 
 export class Absences {
   readonly #disk: Disk & LogDisk;
+  /** A list is empty for a moment while it is written, so its checks and its writes take turns. */
+  readonly #turns = new Serial();
   #lost = new Position();
   #forgone = new Position();
   #isElsewhere = false;
@@ -192,9 +195,14 @@ export class Absences {
     const names = await this.#disk.list();
     const restored: string[] = [];
     for (const name of [LOST, DELETED, FORGONE].filter((each) => names.includes(each))) {
-      if (await withFile(this.#disk, name, readFileHead)) continue;
-      await this.#store(name, name === LOST ? this.#lost : name === DELETED ? this.deleted : this.#forgone);
-      restored.push(name);
+      await this.#turns.run(async () => {
+        if (await withFile(this.#disk, name, readFileHead)) return;
+        await this.#write(
+          name,
+          encodeFileHead(name === LOST ? this.#lost : name === DELETED ? this.deleted : this.#forgone),
+        );
+        restored.push(name);
+      });
     }
     if (!names.includes("missing") || (await new LossRecords(this.#disk, new Position()).load(names))) return restored;
     this.records.isStored = false;
@@ -202,8 +210,13 @@ export class Absences {
     return [...restored, "missing"];
   }
 
-  async #store(name: string, events: Position): Promise<void> {
-    await (await this.#disk.create(name, encodeFileHead(events))).close();
+  #store(name: string, events: Position): Promise<void> {
+    const content = encodeFileHead(events);
+    return this.#turns.run(() => this.#write(name, content));
+  }
+
+  async #write(name: string, content: Uint8Array): Promise<void> {
+    await (await this.#disk.create(name, content)).close();
   }
 
   /** Records on disk that this node deletes events because a keeper has them. Call this before such a deletion. */

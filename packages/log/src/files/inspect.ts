@@ -24,11 +24,17 @@ export interface LogSummary {
   readonly damage: readonly Damage[];
 }
 
+interface Observer {
+  onBatch(batch: Batch): void;
+  /** Called after a file's batches. `before` is the position in the file's head, unless that head is damaged. */
+  onFile(name: string, before: Position | undefined): Promise<void>;
+}
+
 /** Without `boundFile`, damage at the end of the log cannot be told from a torn write, and is not reported. */
 export async function inspectLog(
   given: Pick<Disk, "list" | "open">,
   boundFile?: BoundFile,
-  onBatch?: (batch: Batch) => void,
+  observer?: Observer,
 ): Promise<LogSummary> {
   // Read the bound first, so that it is not ahead of the files if the node is running.
   const stored = await (boundFile && readBound(boundFile))?.catch(() => undefined);
@@ -45,8 +51,9 @@ export async function inspectLog(
       const size = await withFile(disk, name, name === names.at(-1) ? writtenSizeOf : (file) => file.size());
       const found = await checkFile(disk, { name, size }, seen, (batch) => {
         events += batch.last - batch.first + 1;
-        onBatch?.(batch);
+        observer?.onBatch(batch);
       });
+      await observer?.onFile(name, (await withFile(disk, name, readFileHead))?.before);
       files++;
       bytes += size;
       if (expected !== undefined && sequenceOf(expected) !== sequenceOf(name))
