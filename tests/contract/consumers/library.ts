@@ -1,4 +1,6 @@
 /** The consumers that run in a node's own process: `work`, named readers, `derive` and sinks. */
+
+import { Problems } from "@meshwork/base";
 import type { Checkpoint, ConnectToTarget, PlannedTarget } from "@meshwork/events/sink";
 import type { VirtualMesh } from "@meshwork/events/testing";
 import { type Post, webhookTarget } from "@meshwork/events/webhook";
@@ -121,7 +123,15 @@ function runSink(job: Job, target: PlannedTarget): Program {
   // A sink of MESH_SINK runs as long as its node, also through the deletion of its topic.
   if (sinks.sizes().sinks === 0) {
     node.attach(sinks);
-    void sinks.run({ topic: TOPIC, target, clock: node.host.clock, random: node.host.random.next, report: () => {} });
+    const problems = new Problems(node.host.clock, () => {});
+    void sinks.run({
+      topic: TOPIC,
+      target,
+      problems,
+      clock: node.host.clock,
+      random: node.host.random.next,
+      report: () => {},
+    });
   }
   return programAt(job);
 }

@@ -138,7 +138,13 @@ export const CONSOLE_CHANGES = row(
 );
 
 const journalIn = (folder: string) =>
-  new Journal({ directory: join(folder, "journal"), maxBytes: 1e6, wallMs: () => 1_000, onFailure: () => {} });
+  new Journal({
+    directory: join(folder, "journal"),
+    maxBytes: 1e6,
+    wallMs: () => 1_000,
+    content: "traces",
+    problems: processProblems,
+  });
 
 export const JOURNAL = row(
   "journal/1000.jsonl",

@@ -6,6 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
+import { Problems } from "@meshwork/base";
 import type { SinkReport, TargetOptions } from "@meshwork/events/sink";
 import { type MeshNode, startNode } from "@meshwork/node";
 import { runtimeOf } from "@meshwork/node/parts";
@@ -48,7 +49,12 @@ async function startHook(
   const sink = await plan(topic, `http://127.0.0.1:${(server.address() as AddressInfo).port}/t0ken#erp`, options);
   const [{ events }, stopped, reports] = [runtimeOf(node), new AbortController(), [] as SinkReport[]];
   const how = { clock: events.clock, random: Math.random, signal: stopped.signal };
-  const running = NodeSinks.of(events).run({ ...sink, ...how, report: (report) => reports.push(report) });
+  const running = NodeSinks.of(events).run({
+    ...sink,
+    ...how,
+    problems: new Problems(events.clock, () => {}),
+    report: (report) => reports.push(report),
+  });
   onTestFinished(async () => {
     stopped.abort();
     await running;
@@ -126,7 +132,12 @@ test("an idle sink connects without a request, and reports a receiver that fails
   const how = { clock: events.clock, random: Math.random, signal: stopped.signal };
   const run = async (scheme: string) => {
     const sink = await plan(`idle-${scheme}`, `${scheme}://127.0.0.1:${(server.address() as AddressInfo).port}/`);
-    await NodeSinks.of(events).run({ ...sink, ...how, report: (report) => reports.push(report) });
+    await NodeSinks.of(events).run({
+      ...sink,
+      ...how,
+      problems: new Problems(events.clock, () => {}),
+      report: (report) => reports.push(report),
+    });
   };
   const failures = () => reports.flatMap((each) => (each.kind === "failed" ? String(each.error) : []));
   const running = [run("http")];
