@@ -54,6 +54,7 @@ export function writeInstallers(npmPackage, out, level) {
     for (const path of ["bin", "share/doc/meshwork"]) mkdirSync(join(usr, path), { recursive: true });
     symlinkSync("../lib/meshwork/bin/mesh", join(usr, "bin/mesh"));
     writeFileSync(join(usr, "share/doc/meshwork/copyright"), licenses);
+    stageRenewal(join(usr, "lib/systemd/system"));
     const data = tar(join(stage, "data"), ".");
     stageControl(join(stage, "control"), { version, architecture, depends, bytes: data.length });
     const members = {
@@ -75,6 +76,15 @@ function stageProgram(directory, npmPackage, licenses) {
   writeFileSync(join(directory, "LICENSES.txt"), licenses);
   mkdirSync(join(directory, "bin"));
   writeScript(join(directory, "bin/mesh"), template("mesh.sh"));
+}
+
+/** Lets renewed keys also reach the services that an earlier version, or the operator's own tools, have installed. */
+function stageRenewal(units) {
+  for (const name of ["meshwork", "meshwork-console"]) {
+    mkdirSync(join(units, `${name}@.service.d`), { recursive: true });
+    writeFileSync(join(units, `${name}@.service.d/renewal.conf`), "[Unit]\nWants=meshwork-renewal@%N.service\n");
+  }
+  writeFileSync(join(units, "meshwork-renewal@.service"), template("../../deploy/meshwork-renewal@.service"));
 }
 
 function stageControl(directory, { version, architecture, depends, bytes }) {

@@ -15,6 +15,8 @@ DISABLED=/var/lib/misc/meshwork.disabled-units
 
 has_systemd() { [ -d /run/systemd/system ]; }
 
+reload_units() { if has_systemd; then systemctl daemon-reload || true; fi; }
+
 enabled_units() {
   for link in "$UNITS"/*.wants/meshwork@*.service "$UNITS"/*.wants/meshwork-console@*.service; do
     if [ -L "$link" ]; then printf '%s\n' "${link##*/}"; fi
@@ -60,6 +62,7 @@ invoke() {
 
 case "$DPKG_MAINTSCRIPT_NAME $1" in
 "postinst configure" | "postinst abort-remove")
+  reload_units
   running_units | of_this_package | invoke try-restart
   if [ -f "$DISABLED" ]; then
     while read -r unit; do systemctl --quiet enable "$unit" || true; done <"$DISABLED"
@@ -75,6 +78,7 @@ case "$DPKG_MAINTSCRIPT_NAME $1" in
   while read -r unit; do systemctl --quiet disable "$unit" || true; done <"$DISABLED"
   ;;
 "postrm remove" | "postrm purge")
+  reload_units
   if [ "$1" = purge ]; then rm -f "$DISABLED"; fi
   if [ -d /etc/meshwork ]; then echo "meshwork: the settings in /etc/meshwork and the data in /var/lib/meshwork stay"; fi
   ;;

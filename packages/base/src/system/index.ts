@@ -3,5 +3,6 @@ export { outgoingAgent, outgoingRequest, outgoingSocket } from "./outgoing.js";
 export { outgoingFetch } from "./outgoing-fetch.js";
 export { PROCESS_CLOCK, processProblems, warnProcess } from "./process-problems.js";
 export { SecretFile } from "./secret-file.js";
+export { copyNameOf, readablePath } from "./service-copies.js";
 export { decoderFor, decodeText, readTextFile } from "./text-file.js";
 export { authorityList, pathList, userPath } from "./user-paths.js";

@@ -3,6 +3,7 @@
  * with the next connection or request. Error messages never quote the file's content.
  */
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import { renewedCopyOf } from "./service-copies.js";
 import { resolve, sep } from "node:path";
 import { MeshError } from "../index.js";
 import { decodeText } from "./text-file.js";
@@ -51,12 +52,12 @@ export class SecretFile {
   /** Adds to the hint for a refused secret what the user must also do, if replacing the file is not enough. */
   hintForRefusal(hint: string): string {
     const copies = process.env.CREDENTIALS_DIRECTORY;
-    if (!copies || !this.path.startsWith(resolve(copies) + sep)) return hint;
+    if (!copies || !this.path.startsWith(resolve(copies) + sep) || renewedCopyOf(this.path)) return hint;
     return `${hint}; systemd copied ${this.#what} when the service started, so restart the service if you have replaced the file`;
   }
 
   #read(): Buffer {
-    const file = openSync(this.path, "r");
+    const file = openSync(renewedCopyOf(this.path) ?? this.path, "r");
     try {
       const chunks: Buffer[] = [];
       for (let total = 0; chunks.at(-1)?.length !== 0; total += chunks.at(-1)!.length) {

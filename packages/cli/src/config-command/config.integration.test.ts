@@ -12,6 +12,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
+import { copyNameOf } from "@meshwork/base/system";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -19,7 +20,6 @@ import { hasIdentity } from "../control/node-directories.js";
 import { startNodeWith } from "../control/start-node.js";
 import { INIT_FLAGS } from "../settings/flags.js";
 import { withoutSecrets } from "../settings/hide-secrets.js";
-import { copyNameOf } from "../settings/service-copies.js";
 import type { Io } from "../terminal/io.js";
 import { mesh } from "../testing/command.js";
 import { variableOf } from "./names.js";
@@ -219,6 +219,9 @@ onUnix("a service gets a copy of a key file for as long as its settings name the
   expect((await config(`set ${ARCHIVE} archive-key-file=etc/meshwork/100%.key`)).out).toContain("protected");
   expect(statSync(key).mode & 0o777).toBe(0o600);
   expect(read(`${DROP_INS}/files.conf`)).toContain(`LoadCredential=${copyNameOf(key)}:${key.replace("%", "%%")}\n`);
+  expect(read(`${DROP_INS}/files.conf`)).toContain("Wants=meshwork-renewal@%N.service");
+  const renewal = readFileSync(new URL("../../../../deploy/meshwork-renewal@.service", import.meta.url), "utf8");
+  expect(read("etc/systemd/system/meshwork-renewal@.service")).toBe(renewal);
 
   rmSync(key);
   const env = { CREDENTIALS_DIRECTORY: join(cwd, "copies") };

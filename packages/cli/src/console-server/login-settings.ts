@@ -1,8 +1,8 @@
 /** Reads the console's settings for TLS and for OpenID Connect from its variables. */
 import { listItems } from "@meshwork/base";
+import { readablePath } from "@meshwork/base/system";
 import type { ConsoleOptions, OidcOptions } from "@meshwork/console";
 import { ROWS, readVariable } from "@meshwork/node/parts";
-import { readablePath } from "../settings/service-copies.js";
 import { usage } from "../terminal/failure.js";
 
 type Env = Readonly<Record<string, string | undefined>>;

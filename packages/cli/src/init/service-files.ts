@@ -1,16 +1,22 @@
 /** Writes the drop-in with which systemd hands a node's service the files that its settings name, and reads drop-ins. */
 import { chmodSync, existsSync, readFileSync, rmSync, statSync } from "node:fs";
+import { copyNameOf } from "@meshwork/base/system";
+import { RENEWAL_UNIT } from "./units.js";
 import { dirname, join, sep } from "node:path";
 import { attempt } from "@meshwork/base";
 import { replaceFile } from "@meshwork/log";
 import { makeDirectory } from "@meshwork/node";
 import { entriesOf } from "../control/node-directories.js";
 import type { Values } from "../settings/flags.js";
-import { canBeCopied, copyNameOf } from "../settings/service-copies.js";
-import { orCannotWrite } from "./new-file.js";
+import { canBeCopied,  } from "../settings/service-copies.js";
+import { createFile, orCannotWrite } from "./new-file.js";
 
-const HEADER =
-  "# `mesh config` rewrites this file. It hands the service the files that its settings name.\n[Service]\n";
+const HEADER = `# \`mesh config\` rewrites this file. It hands the service the files that its settings name.
+[Unit]
+Wants=meshwork-renewal@%N.service
+
+[Service]
+`;
 /** The service can read its own data directory, and systemd creates the credentials. */
 const OF_SERVICE = /\/var\/lib\/(?:private\/)?meshwork\/|^\/run\/credentials\//;
 
@@ -23,6 +29,7 @@ export function handFiles(root: string, unit: string, values: Values): string | 
   const files = filesIn(values).filter(([, file]) => !OF_SERVICE.test(file) && existsSync(file));
   const lines = new Set(files.map(([, file]) => `LoadCredential=${copyNameOf(file)}:${file.replaceAll("%", "%%")}\n`));
   const text = lines.size === 0 ? undefined : HEADER + [...lines].join("");
+  if (text !== undefined) createFile(join(root, "etc/systemd/system/meshwork-renewal@.service"), RENEWAL_UNIT, 0o644);
   if (text === attempt(() => readFileSync(path, "utf8"))) return undefined;
   orCannotWrite(path, () => {
     if (text === undefined) return rmSync(path);

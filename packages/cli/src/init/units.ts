@@ -61,3 +61,34 @@ PrivateTmp=yes
 WantedBy=multi-user.target
 `,
 } as const;
+
+/** A service that gets copies of key files also starts this unit. */
+export const RENEWAL_UNIT = `# Hands a running node or console its renewed keys and certificates (docs/reference/services.md#renewed-keys).
+# LoadCredential copies a file only when a service starts. The instance is that service's name, such as meshwork@shop.
+[Unit]
+Description=renewed keys for %i
+BindsTo=%i.service
+After=%i.service
+
+[Service]
+# Only root may write to this directory, and only the service's user may read the copies. It goes when the service stops.
+RuntimeDirectory=meshwork-renewal/%i.service
+WorkingDirectory=%t/meshwork-renewal/%i.service
+# The loop compares contents, so it also notices a replaced link or directory. The last line for each name counts.
+ExecStart=/bin/sh -c '\\
+  files=$$(systemctl cat "$$0" | sed -n "s/%%%%/%%/g; s/^LoadCredential=//p" | TMPDIR=. tac | sort -s -u -t : -k 1,1); \\
+  user=$$(systemctl show --value -p UID "$$0" | tr -dc 0-9); \\
+  while [ -n "$$files" ]; do \\
+    echo "$$files" | while IFS=: read -r name path; do \\
+      if [ -f "$$path" ] && ! cmp -s "$$path" "./$$name"; then \\
+        install -m 0400 -o "$\${user:-0}" "$$path" .new && mv .new "./$$name"; \\
+      fi; \\
+    done; \\
+    sleep 10; \\
+  done' %i.service
+Restart=on-failure
+RestartSec=10
+NoNewPrivileges=yes
+ProtectSystem=strict
+RestrictAddressFamilies=AF_UNIX
+`;
