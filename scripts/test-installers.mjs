@@ -10,6 +10,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { writeCertificate } from "../tests/kit/certificates.mjs";
 import { bootMachine } from "../tests/kit/debian-machine.mjs";
 import { cable, namespaceProblem } from "../tests/kit/namespaces.mjs";
 import { eventually } from "../tests/kit/wait.mjs";
@@ -72,6 +73,13 @@ const STEPS = {
     await sell(machines, "cake");
   },
 
+  async "a renewed certificate reaches a hub and a console without a restart"({ office, shop }) {
+    await Promise.all([
+      renewCertificate(office, "meshwork-console@shop", "shop.console.env", "MESH_CONSOLE", 19_090),
+      renewCertificate(shop, "meshwork@lab", "lab.env MESH_MQTT=127.0.0.1:8883", "MESH_MQTT", 8_883),
+    ]);
+  },
+
   async "a removal stops and disables the services, and leaves their data"({ office, shop }) {
     // This event exists only at the shop when the package is removed.
     await office.run("systemctl stop meshwork@shop");
@@ -123,6 +131,30 @@ async function sell({ office, shop }, item) {
   await eventually(`the office has ${item}`, async () => (await office.run("mesh read sales")).includes(item));
 }
 
+/** Renews a certificate as certbot does: only root may read the files, and the settings name links to them. */
+async function renewCertificate({ run }, unit, settings, prefix, port) {
+  const issue = (name) =>
+    run(`umask 077; mkdir -p /etc/tls/live; cp -r /media/${name} /etc/tls; cd /etc/tls/live
+      ln -sf ../${name}/chain.pem ../${name}/key.pem .`);
+  const pidOf = () => run(`systemctl show -P MainPID ${unit}`);
+  await issue("expired");
+  const files = `${prefix}_CERTIFICATE=/etc/tls/live/chain.pem ${prefix}_KEY=/etc/tls/live/key.pem`;
+  assert.match(await run(`mesh config set --restart --config /etc/meshwork/${settings} ${files}`), /expired at/);
+  await eventually(`${unit} warns`, () => run(`journalctl -u ${unit} | grep 'expired at'`));
+  // The renewal also has to work after systemd has restarted a service that died.
+  const killed = await pidOf();
+  await run(`kill -9 ${killed}`);
+  await eventually(`${unit} is back`, async () => (await pidOf()) !== killed && run(`systemctl is-active ${unit}`));
+  const pid = await pidOf();
+  await issue("renewed");
+  const client = `tls.connect(${port}, "127.0.0.1", { servername: "localhost" }, process.exit)`;
+  await eventually(`${unit} has the new certificate`, () =>
+    run(`sleep 2; NODE_EXTRA_CA_CERTS=/media/renewed/chain.pem /proc/${pid}/exe -e '${client}'`),
+  );
+  assert.equal(await pidOf(), pid);
+  assert.equal(await run("find /run/meshwork-renewal -type f -perm /go=r"), "");
+}
+
 function statesOf({ run }) {
   const stateOf = (unit) => run(`echo $(systemctl is-active ${unit}) $(systemctl is-enabled ${unit})`);
   return Promise.all(UNITS.map(stateOf));
@@ -149,6 +181,8 @@ async function runSteps(report, files) {
       const file = installers.find((name) => name.endsWith(ending));
       cpSync(file ?? assert.fail(`there is no ${ending}`), join(media, `meshwork${ending}`));
     }
+    writeCertificate(join(media, "expired"), -1);
+    writeCertificate(join(media, "renewed"), 90);
     machines.office = await bootMachine(root, line.names[0], media);
     machines.shop = await bootMachine(root, line.names[1], media);
     for (step of Object.keys(STEPS)) {

@@ -70,6 +70,14 @@ export const MESH_ERRORS = {
     what: "the address is already in use",
     hint: "stop the process that uses it, or choose another port",
   },
+  MESH_E_CERTIFICATE: {
+    what: "a port's certificate is not valid, or expires soon",
+    hint: "replace its files with a renewed certificate",
+  },
+  MESH_E_CLIENTS: {
+    what: "the HTTP, MQTT or Kafka port warns of something that affects its clients",
+    hint: "the message says what to do",
+  },
   MESH_E_BIND: {
     what: "the node could not bind its sockets",
     hint: "check the address and the port",

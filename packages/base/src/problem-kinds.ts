@@ -23,6 +23,8 @@ interface CommonColumns {
    * `mesh node` also prints it while nobody reads that log.
    */
   readonly channel?: "log" | "status";
+  /** The `name` of the process's warning, by which programs may filter. The default is `Warning`. */
+  readonly warningName?: "MeshworkWarning";
   /** Replaces the default number of lines that the kind may log in an hour. */
   readonly linesPerHour?: number;
 }

@@ -24,6 +24,7 @@ export const CLI_PROBLEMS = problemKinds({
     advice: "Free space on the disk, and restart the node with the same flags.",
   },
   "no-control-socket": {
+    warningName: "MeshworkWarning",
     policy: "mistake",
     code: "MESH_E_DATA_DIR",
     severity: "warning",
@@ -54,6 +55,7 @@ export const CLI_PROBLEMS = problemKinds({
     advice: "Check the disk, and hand out the new tokens.",
   },
   "demo-port-closed": {
+    warningName: "MeshworkWarning",
     policy: "mistake",
     code: "MESH_E_BAD_ADDRESS",
     severity: "warning",

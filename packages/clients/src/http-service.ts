@@ -5,19 +5,17 @@
  * The HTTP part of a node (part.ts) owns the service. To stop the service, the part calls `drain`, then `endStreams`,
  * and then `close`. In the simulator, the virtual HTTP port owns the service.
  */
-import { LimitedLog } from "./access/limited-log.js";
 import type { ClientList } from "./access/permissions.js";
 import { ClientGroups } from "./groups/client-groups.js";
 import type { HttpHost } from "./host.js";
 import type { Route } from "./http/route.js";
+import type { SharedProblems } from "./port-problems.js";
 import { ClientTables } from "./tables/tables.js";
 import { appendRoute } from "./topics/append.js";
 import { Appended } from "./topics/appended.js";
 import { EventStreams } from "./topics/event-streams.js";
 import { readRoutes } from "./topics/read.js";
 import { Readers } from "./topics/readers.js";
-
-const LINES_PER_SECOND = 20;
 
 export class HttpService {
   readonly routes: readonly Route[];
@@ -27,14 +25,12 @@ export class HttpService {
   readonly #tables: ClientTables;
   readonly #appended: Appended;
 
-  constructor(host: HttpHost, clients: ClientList, write: (line: string) => void) {
+  constructor(host: HttpHost, clients: ClientList, problems: SharedProblems) {
     const { clock, events } = host;
-    const log = new LimitedLog(write, LINES_PER_SECOND, () => clock.nowMs());
-    const warn = (what: string) => log.add(what);
     const { shares, removals } = events;
     const streams = new EventStreams(clock);
     const readers = new Readers({
-      ...{ clock, shares, removals, warn },
+      ...{ clock, shares, removals, problems },
       disk: host.diskAt("readers"),
       isClient: (name) => clients.has(name),
       loadRecord: events.loadClientRecord,
@@ -47,7 +43,7 @@ export class HttpService {
     this.#appended = new Appended(clock);
     this.routes = [
       appendRoute(host, this.#appended),
-      ...readRoutes({ host, clients, streams, readers, groups, warn }),
+      ...readRoutes({ host, clients, streams, readers, groups, problems }),
       ...groups.routes,
       ...this.#tables.routes,
     ];

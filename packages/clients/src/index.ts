@@ -20,9 +20,7 @@ export {
   listClients,
   type Permissions,
   removeClient,
-  withoutTokens,
 } from "./access/clients-file.js";
-export { LimitedLog } from "./access/limited-log.js";
 export { isMqttFilter, mayPublish, maySubscribe, mayUseId } from "./access/mqtt-rights.js";
 export { PasswordChecks } from "./access/passwords.js";
 export { mayUseTopic, seesFailedEvents } from "./access/permissions.js";
@@ -30,6 +28,7 @@ export { CLIENT_ERRORS, ClientError } from "./errors.js";
 export type { Upgrade } from "./http/web-sockets.js";
 export { tlsFiles } from "./options.js";
 export { httpPart, serveWebSockets } from "./part.js";
+export { PortProblems, type SharedProblems } from "./port-problems.js";
 export { type OnRefused, type Place, Places } from "./tcp/places.js";
 export { TcpListener } from "./tcp/tcp-listener.js";
 

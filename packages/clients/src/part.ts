@@ -14,6 +14,7 @@ import type { WebSocketPath } from "./http/web-sockets.js";
 import { HttpService } from "./http-service.js";
 import { openapiRoute } from "./openapi.js";
 import { type HttpAddress, httpAddress, localPrograms, namedAddresses } from "./options.js";
+import { PortProblems } from "./port-problems.js";
 import { manageRoutes } from "./topics/manage.js";
 
 interface HttpPlan {
@@ -32,8 +33,8 @@ export const httpPart: NodePart<HttpPlan, RealHost> = {
     const programs = localPrograms(settings);
     const reserved = [...programs.keys()].find(isReservedOperation);
     if (reserved !== undefined) throw new MeshError("MESH_E_BAD_OPERATION", JSON.stringify(reserved));
-    if (address?.tls) new Certificate(address.tls, "--http").read();
-    return { address, programs, ports: address ? [{ ...address, option: "--http (MESH_HTTP)" }] : [] };
+    const warning = address?.tls && new Certificate(address.tls, "--http").check();
+    return { address, programs, warning, ports: address ? [{ ...address, option: "--http (MESH_HTTP)" }] : [] };
   },
 
   async start(host, { address, programs }) {
@@ -58,11 +59,9 @@ export function serveWebSockets(host: RealHost, webSockets: WebSocketPath): bool
 }
 
 async function startServer(host: RealHost, address: HttpAddress): Promise<AttachedPart> {
-  const tell = (text: string, detail?: string) =>
-    host.report({ kind: "warning", message: `clients of ${host.self.name}: ${text}`, detail });
-  const warn = (error: unknown) => tell((error as Error).message, String((error as Error).stack));
-  const clients = new KnownClients(host.dataDir, warn, tell);
-  const service = new HttpService(host, clients, (what) => warn(new Error(what)));
+  const problems = new PortProblems(host.problems, `clients of ${host.self.name}`, {});
+  const clients = new KnownClients(host.dataDir, problems);
+  const service = new HttpService(host, clients, problems);
   let server: ClientServer | undefined;
   const running: AttachedPart = {
     sizes: () => ({ ...server?.sizes(), httpClients: clients.size, ...service.sizes() }),
@@ -80,8 +79,7 @@ async function startServer(host: RealHost, address: HttpAddress): Promise<Attach
       clients,
       router: new Router([...routes, openapiRoute(routes)]),
       shares: host.events.shares,
-      onInternal: warn,
-      onRefused: (message) => host.report({ kind: "log", level: "warn", message }),
+      problems,
     });
     const port = await server.listen();
     servers.set(host, server);

@@ -120,7 +120,6 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
     options.log?.(`console: ${text.replaceAll("\n", " | ")}`);
   };
-  const warn = (text: string) => options.log?.(`console: ${text}`);
   const problems = new Problems(PROCESS_CLOCK, ({ text }) => options.log?.(`console: ${text}`));
   const people = new People({ directory, wallMs: () => clock.wallMs(), problems });
   const oidc = options.oidc && new OidcLogin(options.oidc, () => clock.nowMs());
@@ -176,7 +175,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     people,
     certificate,
     onInternal,
-    warn,
+    problems,
     readOnly: options.readOnly ?? false,
     synthetic: options.synthetic,
     files: new StaticFiles(options.staticDir),

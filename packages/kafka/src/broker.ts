@@ -1,29 +1,24 @@
 /** Composes the areas of the port on a node, which may be real or simulated. The broker opens no socket. */
-import { MeshError, pollUntil, RepeatLimit } from "@meshwork/base";
+import { pollUntil } from "@meshwork/base";
+import { PortProblems } from "@meshwork/clients";
 import type { PartHost } from "@meshwork/node/parts";
 import type { Area, BrokerHost, PortSettings } from "./call.js";
 import type { ClientList } from "./connection/login.js";
 import { Server } from "./connection/server.js";
 import { Fetching } from "./fetch/fetching.js";
 import { Groups } from "./groups/groups.js";
+import { KAFKA_PROBLEMS } from "./problem-table.js";
 import { Produce } from "./produce/produce.js";
 import { TopicRequests } from "./topics/requests.js";
 import { ServedTopics } from "./topics/served-topics.js";
 
-const WARN_AGAIN_MS = 60_000;
 /** A stopping port keeps this part of its time for the running requests. */
 const ANSWER_MS = 2_000;
 
 export function brokerHostOf(node: PartHost, settings: PortSettings): BrokerHost {
-  const { self, clock, random, diskAt, events, members, problems, report } = node;
-  const warnings = new RepeatLimit(WARN_AGAIN_MS);
-  const warn = (problem: string | Error) => {
-    const { message, stack } = typeof problem === "string" ? { message: problem, stack: undefined } : problem;
-    if (!warnings.allows(message, clock.nowMs())) return;
-    const detail = problem instanceof MeshError ? undefined : stack;
-    report({ kind: "warning", message: `Kafka port of ${self.name}: ${message}`, detail });
-  };
-  return { self, clock, random, diskAt, events, members, problems, report, settings, warn };
+  const { self, clock, random, diskAt, events, members, report } = node;
+  const problems = new PortProblems(node.problems, `Kafka port of ${self.name}`, KAFKA_PROBLEMS);
+  return { self, clock, random, diskAt, events, members, problems, report, settings };
 }
 
 export class Broker {

@@ -1,6 +1,8 @@
 /** Defines what the areas of the port (topics, produce, fetch and groups) get from the broker, and what they offer it. */
 import type { Share } from "@meshwork/base";
+import type { PortProblems } from "@meshwork/clients";
 import type { PartHost } from "@meshwork/node/parts";
+import type { KAFKA_PROBLEMS } from "./problem-table.js";
 import type { ApiName, RequestOf, ResponseOf } from "./wire/messages.js";
 
 /** Each port is a cluster with one broker, which leads every partition and coordinates every group. */
@@ -23,13 +25,9 @@ export interface PortSettings {
 }
 
 /** The node's services and the port's settings. The broker passes this object to each area. */
-export interface BrokerHost extends PartHost {
+export interface BrokerHost extends Omit<PartHost, "problems"> {
   readonly settings: PortSettings;
-  /**
-   * Warns the operator of a problem that no single request has caused. The same message appears at most once a minute.
-   * An error that is not a `MeshError` may be a bug, so its warning includes the stack trace.
-   */
-  readonly warn: (problem: string | Error) => void;
+  readonly problems: PortProblems<keyof typeof KAFKA_PROBLEMS>;
 }
 
 export interface Address {

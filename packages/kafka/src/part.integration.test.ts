@@ -6,6 +6,7 @@ import { connect, type Socket } from "node:net";
 import { networkInterfaces, tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect as connectTls } from "node:tls";
+import { Problems } from "@meshwork/base";
 import { addClient, removeClient } from "@meshwork/clients";
 import { Authority, type MeshNode, type NodeOptions, startNode } from "@meshwork/node";
 import { runtimeOf, settingsOf } from "@meshwork/node/parts";
@@ -38,7 +39,9 @@ async function startPort(options: NodeOptions) {
   const node = await start({ mesh: "shop", type: "office", keep: ["sales"], dataDir });
   const runtime = runtimeOf(node);
   const lines: string[] = [];
-  const host = { ...runtime.host, report: ({ message }: { message: string }) => void lines.push(message) };
+  const problems = new Problems(runtime.host.clock, ({ text }) => lines.push(text));
+  onTestFinished(() => problems.close());
+  const host = { ...runtime.host, problems };
   const part = await kafkaPart.start(host, kafkaPart.plan(settingsOf(options))!);
   runtime.attach(part);
   return { node, token, lines, port: part.port!, open: (ip = "127.0.0.1") => clientOn(connect(part.port!, ip)) };

@@ -10,18 +10,18 @@ export const kafkaPart: NodePart<{ readonly settings: KafkaSettings }, RealHost>
     const settings = kafkaSettings(given);
     if (settings === undefined) return undefined;
     const { ip, port, tls } = settings;
-    if (tls) new Certificate(tls, "--kafka").read();
-    return { settings, ports: [{ ip, port, option: "--kafka (MESH_KAFKA)" }] };
+    const warning = tls && new Certificate(tls, "--kafka").check();
+    return { settings, warning, ports: [{ ip, port, option: "--kafka (MESH_KAFKA)" }] };
   },
 
   async start(node, { settings }) {
     const host = brokerHostOf(node, settings);
-    const onError = (error: unknown) => host.warn(error as Error);
-    const broker = await Broker.start(host, new KnownClients(node.dataDir, onError, host.warn));
+    const { problems } = host;
+    const broker = await Broker.start(host, new KnownClients(node.dataDir, problems));
     const listeners = await openListeners(node.events.shares, settings, {
       onIncoming: (incoming) => broker.server.accept(incoming),
       onRefused: (address, fault) => broker.server.refused(`at ${address}`, String(fault)),
-      onError,
+      problems,
     }).catch(async (error) => {
       await broker.close();
       throw error;

@@ -176,6 +176,7 @@ test("refusals are logged at a limited rate, and without tokens", async () => {
     expect.stringMatching(/^MQTT client .*the user name or the password is wrong/),
   ]);
   expect(logged.join()).not.toContain(token.slice(0, 12));
-  await Promise.all(Array.from({ length: 100 }, (_, at) => get(`/topics/other${at}`)));
-  expect(logged.length).toBeLessThan(60);
+  await Promise.all(Array.from({ length: 100 }, () => get("/topics/other")));
+  // The first, the 10th and the 100th refusal have a line.
+  expect(logged.slice(3)).toHaveLength(3);
 });

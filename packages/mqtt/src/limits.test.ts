@@ -1,5 +1,7 @@
+import { Problems } from "@meshwork/base";
 import { afterEach, expect, test } from "vitest";
-import { RefusalLog } from "./connection/refusal-log.js";
+import { logRefusal } from "./connection/refusal-log.js";
+import { hubProblems } from "./hub-problems.js";
 import { type HubLimits, LimitError, readLimits, USUAL_LIMITS } from "./limits.js";
 import { TestClock } from "./testing/test-clock.js";
 import type { TestClient } from "./testing/test-hub.js";
@@ -48,12 +50,11 @@ test.each<[string, Partial<HubLimits>, Use]>([
 
 test("each refusal has a line, a repeated one has none, and each limit causes one warning", () => {
   const [lines, warnings] = [[] as string[], [] as string[]];
-  const log = new RefusalLog(
-    new TestClock(),
-    (line) => lines.push(line),
-    (line) => warnings.push(line),
-  );
-  for (const who of ["lamp", "plug", "lamp"]) log.add(who, new LimitError(0x97, "too many", "sessions"));
-  log.add("lamp", "the password is wrong");
+  const ofNode = new Problems(new TestClock(), ({ kind, text }) => (kind.channel ? lines : warnings).push(text));
+  const problems = hubProblems(ofNode, "hub");
+  for (const who of ["lamp", "plug", "lamp"]) logRefusal(problems, who, new LimitError(0x97, "too many", "sessions"));
+  logRefusal(problems, "lamp", "the password is wrong");
   expect([lines.length, warnings.length]).toEqual([3, 1]);
+  for (let at = 0; at < 11_000; at++) logRefusal(problems, `stranger ${at}`, "the password is wrong");
+  expect([lines.length, ofNode.list()]).toEqual([10_000, []]);
 });

@@ -1,6 +1,6 @@
 /** MQTT 5 clients with a persistent session, which subscribe with QoS 1 either directly or through `$share`. */
 import type { VirtualNode } from "@meshwork/events/testing";
-import { Broker, RefusalLog, Server, USUAL_LIMITS } from "@meshwork/mqtt/hub";
+import { Broker, hubProblems, Server, USUAL_LIMITS } from "@meshwork/mqtt/hub";
 import { generate, type IPublishPacket, type Packet, parser } from "mqtt-packet";
 import { streamPair } from "../../../packages/kafka/dist/testing/virtual-port.js";
 import { valueTopicsOf } from "../../../packages/mqtt/dist/options.js";
@@ -21,11 +21,10 @@ const serverOf = oncePerNode(async (node) => {
       copies: 0,
       expire: [],
       mayPublish: () => true,
-      warn: ignore,
-      tell: ignore,
+      problems: hubProblems(node.host.problems, node.name),
     },
   });
-  const server = new Server({ broker, logins: LOGINS, refusals: new RefusalLog(clock, ignore, ignore) });
+  const server = new Server({ broker, logins: LOGINS });
   const served = node.events.topic(TOPIC);
   const count = node.events.backlogCounter(served);
   node.events.addStatus(async (key) => (key === served.key ? { mqtt: await server.figures(count) } : {}));

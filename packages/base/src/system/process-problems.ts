@@ -10,8 +10,8 @@ export const PROCESS_CLOCK: ProblemClock = {
   },
 };
 
-export function warnProcess({ text, code, hasEnded, thrown }: ProblemLine): void {
-  if (!hasEnded) process.emitWarning(text, { code, ...stackOf(thrown) });
+export function warnProcess({ kind, text, code, hasEnded, thrown }: ProblemLine): void {
+  if (!hasEnded) process.emitWarning(text, { type: kind.warningName, code, ...stackOf(thrown) });
 }
 
 /**

@@ -3,9 +3,9 @@
  * with the next connection or request. Error messages never quote the file's content.
  */
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
-import { renewedCopyOf } from "./service-copies.js";
 import { resolve, sep } from "node:path";
 import { MeshError } from "../index.js";
+import { renewedCopyOf } from "./service-copies.js";
 import { decodeText } from "./text-file.js";
 import { userPath } from "./user-paths.js";
 

@@ -73,6 +73,7 @@ async function checkConsole(io: Io, dataDir: string): Promise<void> {
   if (env.MESH_JAEGER_URL !== undefined) checkedJaegerUrl(env.MESH_JAEGER_URL);
   const oidc = oidcOptionsOf(env);
   if (oidc !== undefined) checkOidcOptions(oidc);
-  (await certificateOf(env))?.read();
+  const warning = (await certificateOf(env))?.check();
+  if (warning !== undefined) io.err(`warning: ${warning}\n`);
   await checkSettings({ type: CONSOLE_TYPE }, io);
 }

@@ -12,9 +12,9 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { copyNameOf } from "@meshwork/base/system";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { copyNameOf } from "@meshwork/base/system";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { hasIdentity } from "../control/node-directories.js";
 import { startNodeWith } from "../control/start-node.js";

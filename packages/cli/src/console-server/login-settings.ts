@@ -1,7 +1,8 @@
 /** Reads the console's settings for TLS and for OpenID Connect from its variables. */
 import { listItems } from "@meshwork/base";
 import { readablePath } from "@meshwork/base/system";
-import type { ConsoleOptions, OidcOptions } from "@meshwork/console";
+import type { Certificate } from "@meshwork/clients";
+import type { OidcOptions } from "@meshwork/console";
 import { ROWS, readVariable } from "@meshwork/node/parts";
 import { usage } from "../terminal/failure.js";
 
@@ -33,7 +34,7 @@ export function oidcOptionsOf(env: Env): OidcOptions | undefined {
 }
 
 /** Returns undefined if the console has no certificate. Only a console with one loads the package that reads it. */
-export async function certificateOf(env: Env): Promise<ConsoleOptions["certificate"]> {
+export async function certificateOf(env: Env): Promise<Certificate | undefined> {
   const certificate = readVariable(env, "MESH_CONSOLE_CERTIFICATE");
   const key = readVariable(env, "MESH_CONSOLE_KEY");
   if (certificate === undefined || key === undefined) return undefined;

@@ -53,6 +53,8 @@ interface PlannedParts {
    */
   readonly options: NodeOptions;
   readonly ports: readonly PartPort[];
+  /** The problems with which the parts would start. */
+  readonly warnings: readonly string[];
   /** Starts the parts on a node that was started with `options`. If a part fails, this function closes the node. */
   readonly start: (node: MeshNode) => Promise<void>;
 }
@@ -79,6 +81,7 @@ export async function planParts(
   return {
     options: keep ? { ...options, keep } : options,
     ports: distinct(planned.flatMap(({ plan }) => plan.ports ?? [])),
+    warnings: planned.flatMap(({ plan }) => plan.warning ?? []),
     start: async (node) => {
       for (const { name, part, plan } of planned) {
         try {

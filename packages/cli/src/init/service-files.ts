@@ -1,15 +1,15 @@
 /** Writes the drop-in with which systemd hands a node's service the files that its settings name, and reads drop-ins. */
 import { chmodSync, existsSync, readFileSync, rmSync, statSync } from "node:fs";
-import { copyNameOf } from "@meshwork/base/system";
-import { RENEWAL_UNIT } from "./units.js";
 import { dirname, join, sep } from "node:path";
 import { attempt } from "@meshwork/base";
+import { copyNameOf } from "@meshwork/base/system";
 import { replaceFile } from "@meshwork/log";
 import { makeDirectory } from "@meshwork/node";
 import { entriesOf } from "../control/node-directories.js";
 import type { Values } from "../settings/flags.js";
-import { canBeCopied,  } from "../settings/service-copies.js";
+import { canBeCopied } from "../settings/service-copies.js";
 import { createFile, orCannotWrite } from "./new-file.js";
+import { RENEWAL_UNIT } from "./units.js";
 
 const HEADER = `# \`mesh config\` rewrites this file. It hands the service the files that its settings name.
 [Unit]

@@ -49,6 +49,7 @@ export async function checkSettings(options: NodeOptions, io: Io): Promise<Resol
   for (const address of listItems(withLoopback(env.MESH_BIND_ADDR ?? ""))) checkAddress("MESH_BIND_ADDR", address);
   if (env.MESH_HEALTH !== undefined) checkAddress("MESH_HEALTH", env.MESH_HEALTH);
   checkFiles(env);
+  for (const warning of parts.warnings) io.err(`warning: ${warning}\n`);
   return resolved;
 }
 

@@ -2,8 +2,9 @@
  * Lets a service use key files that only root may read. systemd copies each such file into the service's directory of
  * credentials (init/service-files.ts asks for that), and the node reads the copy if it cannot read the original.
  */
-import { rowOf } from "@meshwork/node/parts";
+
 import { readablePath } from "@meshwork/base/system";
+import { rowOf } from "@meshwork/node/parts";
 import type { Place } from "../terminal/io.js";
 import type { Setting } from "./settings.js";
 
@@ -11,11 +12,9 @@ import type { Setting } from "./settings.js";
 export const canBeCopied = (variable: string): boolean =>
   rowOf(variable)?.isFile === true && rowOf(variable)?.unit === "path";
 
-
 /** Replaces each path that this process cannot read by the path of systemd's copy, if that copy exists. */
 export function withCopies(settings: readonly Setting[], env: Place["env"]): readonly Setting[] {
   return settings.map((setting) =>
     canBeCopied(setting.variable) ? { ...setting, value: readablePath(setting.value, env) } : setting,
   );
 }
-

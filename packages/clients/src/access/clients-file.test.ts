@@ -27,7 +27,7 @@ test("an old, missing or damaged file neither revives a token nor makes a hub fo
   const old = readFileSync(path);
   removeClient(dataDir, "stolen");
   const atStart = () => {
-    const known = new KnownClients(dataDir, () => {});
+    const known = new KnownClients(dataDir, { raise() {} });
     return [known.withToken(lamp!)?.name, known.withToken(stolen!)?.name, known.hasMqttUsers];
   };
   for (const harm of [() => writeFileSync(path, old), () => rmSync(path)]) {

@@ -13,9 +13,10 @@
 import { hash, randomBytes } from "node:crypto";
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { MeshError } from "@meshwork/base";
+import { MeshError, TOKEN_PREFIX } from "@meshwork/base";
 import { smallFileAt } from "@meshwork/log";
 import { listField, readPrivateJson } from "@meshwork/node/parts";
+import type { SharedProblems } from "../port-problems.js";
 import { hashPassword } from "./passwords.js";
 
 export interface Client {
@@ -76,16 +77,9 @@ const MAX_CLIENTS = 1_000;
 const NAME = /^[a-z0-9][a-z0-9._@-]{0,62}$/;
 /** The minimum time between two checks of whether `clients.json` has changed. */
 const LOOK_MS = 1_000;
-const PREFIX = "mesh_";
-const TOKENS = new RegExp(`${PREFIX}[\\w-]{24,}`, "g");
 const UNTIL = /^until:(\d{1,15}):/;
 /** How long before a token expires the node starts to warn. It warns only about tokens that are in use. */
 const WARNING_MS = 7 * 86_400_000;
-
-/**
- * Masks tokens in a string before it is logged. A client may send its token by mistake in the user name or the path.
- */
-export const withoutTokens = (text: string): string => text.replace(TOKENS, `${PREFIX}…`);
 
 export const hasExpired = ({ expiresAtMs }: Pick<Client, "expiresAtMs">): boolean =>
   expiresAtMs !== undefined && expiresAtMs <= Date.now();
@@ -162,7 +156,7 @@ export function addClient(
     );
   if (known === undefined && clients.length >= MAX_CLIENTS)
     throw new MeshError("MESH_E_OVERLOADED", `a node has at most ${MAX_CLIENTS} clients`);
-  const token = `${PREFIX}${randomBytes(24).toString("base64url")}`;
+  const token = `${TOKEN_PREFIX}${randomBytes(24).toString("base64url")}`;
   const chosen = password !== undefined && { password: hashPassword(password) };
   const expiry = expiresAtMs !== undefined && { expiresAtMs };
   store(dataDir, clients, { name, token: digestOf(token), ...chosen, ...expiry, ...bothOf(known, given) });
@@ -203,13 +197,7 @@ function write(dataDir: string, clients: readonly Client[]): void {
 /** The running node's cache of `clients.json`. */
 export class KnownClients {
   readonly #dataDir: string;
-  readonly #onBroken: (error: unknown) => void;
-  readonly #tell: (text: string) => void;
-  /**
-   * The digests of the tokens whose upcoming expiry the node has warned about. A digest is removed when its token is no
-   * longer in `clients.json`.
-   */
-  readonly #announced = new Set<string>();
+  readonly #problems: Pick<SharedProblems, "raise">;
   #byToken = new Map<string, Client>();
   #stamp: string | undefined;
   /** Whether the file was there at some look. */
@@ -218,25 +206,30 @@ export class KnownClients {
   #isBroken = false;
   #lookedAtMs = Number.NEGATIVE_INFINITY;
 
-  /**
-   * `onBroken` is called if the file cannot be read, in which case the cached clients remain valid. `tell` is called
-   * with a warning when a token will expire soon.
-   */
-  constructor(dataDir: string, onBroken: (error: unknown) => void, tell: (text: string) => void = () => {}) {
-    this.#tell = tell;
+  /** While the file cannot be read, the cached clients remain valid. */
+  constructor(dataDir: string, problems: Pick<SharedProblems, "raise">) {
     this.#dataDir = dataDir;
-    this.#onBroken = onBroken;
+    this.#problems = problems;
   }
 
-  /** Whether the client has not expired. Warns once if the client will expire soon. */
+  /** Whether the client has not expired. Raises a problem if the client will expire soon. */
   isValid(client: Client): boolean {
     const { name, token, expiresAtMs } = client;
     if (expiresAtMs === undefined) return true;
     const leftMs = expiresAtMs - Date.now();
-    if (leftMs > 0 && leftMs < WARNING_MS && !this.#announced.has(token)) {
-      this.#announced.add(token);
+    if (leftMs > 0 && leftMs < WARNING_MS) {
       const renewal = `mesh client add ${name} --new-token --expires TIME`;
-      this.#tell(`the token of ${name} expires at ${expiryOf(client)}; \`${renewal}\` replaces it`);
+      const lasts = () => {
+        this.#look();
+        const current = this.#byToken.get(token);
+        return current?.expiresAtMs === expiresAtMs && !hasExpired(current);
+      };
+      this.#problems.raise(
+        "token-expires",
+        name,
+        `the token of ${name} expires at ${expiryOf(client)}; \`${renewal}\` replaces it`,
+        { lasts },
+      );
     }
     return leftMs > 0;
   }
@@ -290,19 +283,27 @@ export class KnownClients {
     if (nowMs - this.#lookedAtMs < LOOK_MS) return;
     this.#lookedAtMs = nowMs;
     const stamp = stampOf(join(this.#dataDir, FILE));
-    if (stamp === this.#stamp) return;
+    // A file can become readable again without a change.
+    if (stamp === this.#stamp && !this.#isBroken) return;
     this.#stamp = stamp;
     try {
       const clients = readClients(this.#dataDir);
       this.#isBroken = clients === undefined && this.#hadFile;
       this.#hadFile ||= clients !== undefined;
       this.#byToken = new Map(clients?.map((client) => [client.token, client]));
-      for (const token of this.#announced) if (!this.#byToken.has(token)) this.#announced.delete(token);
-      if (this.#isBroken) this.#onBroken(new Error(`${FILE} has gone, so no client is known any more`));
+      if (this.#isBroken) this.#onBroken(`${FILE} has gone, so no client is known any more`);
     } catch (error) {
       this.#isBroken = true;
       this.#onBroken(error);
     }
+  }
+
+  #onBroken(cause: unknown): void {
+    const lasts = () => {
+      this.#look();
+      return this.#isBroken;
+    };
+    this.#problems.raise("clients-unreadable", FILE, cause, { lasts });
   }
 }
 

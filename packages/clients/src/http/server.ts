@@ -9,14 +9,14 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createTlsServer } from "node:https";
 import type { Socket } from "node:net";
 import type { Server as TlsServer } from "node:tls";
-import { type Share, type Shares, TokenBuckets } from "@meshwork/base";
+import { type Share, type Shares, TokenBuckets, withoutTokens } from "@meshwork/base";
 import { clientOfAddress, ownServers } from "@meshwork/node/parts";
 import { continueTrace } from "@meshwork/telemetry";
 import { Certificate } from "../access/certificate.js";
-import { type Client, expiryOf, type KnownClients, withoutTokens } from "../access/clients-file.js";
-import { LimitedLog } from "../access/limited-log.js";
+import { type Client, expiryOf, type KnownClients } from "../access/clients-file.js";
 import { answerOf, ClientError, isInternal } from "../errors.js";
 import type { HttpAddress } from "../options.js";
+import type { SharedProblems } from "../port-problems.js";
 import { parseQuery } from "../query.js";
 import { answer, answerError, answerMalformed, answerSocket, unreadOf } from "./answer.js";
 import { challengeFor, tokenIn } from "./authorization.js";
@@ -31,7 +31,6 @@ const REQUESTS_PER_SECOND = 5_000;
 /** The rate limit for requests with a wrong token, per address. */
 const REFUSED_PER_SECOND = 20;
 const BURST_SECONDS = 10;
-const LOGGED_PER_SECOND = 10;
 const MAX_LOGGED_CHARS = 400;
 /** These errors are not logged, because they are ordinary answers rather than refusals. */
 const NOT_LOGGED: ReadonlySet<string> = new Set(["MESH_E_NO_SUCH_KEY", "MESH_E_CHANGED", "MESH_E_CANCELLED"]);
@@ -60,9 +59,7 @@ export interface ClientServerOptions {
   readonly clients: KnownClients;
   readonly router: Router;
   readonly shares: Shares;
-  readonly onInternal: (error: unknown) => void;
-  /** Called with a log message for each refused request, at a limited rate. */
-  readonly onRefused: (why: string) => void;
+  readonly problems: SharedProblems;
 }
 
 export class ClientServer {
@@ -78,12 +75,10 @@ export class ClientServer {
   #webSockets: WebSocketPath | undefined;
   #bodyBytes = 0;
   #timer: NodeJS.Timeout | undefined;
-  readonly #log: LimitedLog;
 
   constructor(options: ClientServerOptions) {
     const { address } = options;
     this.#options = options;
-    this.#log = new LimitedLog(options.onRefused, LOGGED_PER_SECOND);
     this.#connections = new Connections(options.shares);
     this.#guard = new Guard(address.hosts);
     this.#certificate = address.tls && new Certificate(address.tls, "--http");
@@ -127,8 +122,8 @@ export class ClientServer {
   /** Resolves with the port. Throws MESH_E_PORT_TAKEN or MESH_E_BIND. */
   async listen(): Promise<number> {
     const port = await listenAt(this.#server, this.#options.address, "--http (MESH_HTTP)");
-    this.#server.on("error", this.#options.onInternal);
-    this.#certificate?.follow(this.#server as unknown as TlsServer, this.#options.onInternal);
+    this.#server.on("error", this.#options.problems.unexpected);
+    this.#certificate?.follow(this.#server as unknown as TlsServer, this.#options.problems.ofNode);
     return port;
   }
 
@@ -207,7 +202,7 @@ export class ClientServer {
       onWritten();
     } catch (error) {
       // An error after the client has left is not reported as an internal error.
-      if (isInternal(error) && !response.destroyed) this.#options.onInternal(error);
+      if (isInternal(error) && !response.destroyed) this.#options.problems.unexpected(error);
       if (!response.headersSent && !response.destroyed) this.#logRefusal(request, error);
       answerError(response, error, () => this.#connections.pace(connection));
       // If the refused request has large headers, free them now instead of waiting for the rest of its body. A refused
@@ -269,7 +264,7 @@ export class ClientServer {
       serve({ request, socket, head, client, isOpenTo, trust: () => this.#connections.keep(connection) });
       this.#connections.handOver(connection);
     } catch (error) {
-      if (isInternal(error)) this.#options.onInternal(error);
+      if (isInternal(error)) this.#options.problems.unexpected(error);
       // Log the reason, because browsers do not tell a page why its WebSocket was refused.
       this.#logRefusal(request, error);
       answerSocket(socket, error);
@@ -287,7 +282,8 @@ export class ClientServer {
     const [path = "", queryText = ""] = url.split(/\?(.*)/s);
     const name = this.#holderOf(request, queryText)?.name ?? "without a valid token";
     const [asked, why] = [path, body.message].map((text) => withoutTokens(text).slice(0, MAX_LOGGED_CHARS));
-    this.#log.add(`HTTP client ${name} at ${socket.remoteAddress}: ${method} ${asked}: ${status} ${body.code}: ${why}`);
+    const line = `HTTP client ${name} at ${socket.remoteAddress}: ${method} ${asked}: ${status} ${body.code}: ${why}`;
+    this.#options.problems.raise("client-refused", line, line);
   }
 
   /**

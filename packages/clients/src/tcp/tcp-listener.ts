@@ -4,6 +4,7 @@ import { createServer, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer, type Server as TlsServer } from "node:tls";
 import { Certificate, type TlsFiles } from "../access/certificate.js";
 import { listenAt } from "../http/listen.js";
+import type { SharedProblems } from "../port-problems.js";
 import type { OnRefused, Place, Places } from "./places.js";
 
 /** TCP keep-alive is on, to detect vanished clients that send no keep-alive of their own. */
@@ -20,8 +21,7 @@ export interface TcpOptions {
   readonly onAccepted: (socket: Socket, place: Place) => void;
   /** Called when a TLS handshake has failed. */
   readonly onRefused: OnRefused;
-  /** Called with errors that do not stop the listener, such as a renewed certificate that cannot be read. */
-  readonly onError: (error: unknown) => void;
+  readonly problems: SharedProblems;
 }
 
 export class TcpListener {
@@ -69,10 +69,10 @@ export class TcpListener {
 
   /** Resolves with the port. Throws MESH_E_PORT_TAKEN or MESH_E_BIND. */
   async listen(): Promise<number> {
-    const { setting, onError } = this.#options;
+    const { setting, problems } = this.#options;
     const port = await listenAt(this.#server, this.#options, `--${setting} (MESH_${setting.toUpperCase()})`);
-    this.#server.on("error", onError);
-    this.#certificate?.follow(this.#server as TlsServer, onError);
+    this.#server.on("error", problems.unexpected);
+    this.#certificate?.follow(this.#server as TlsServer, problems.ofNode);
     return port;
   }
 

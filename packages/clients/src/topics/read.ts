@@ -11,6 +11,7 @@ import { ClientError } from "../errors.js";
 import type { HttpHost } from "../host.js";
 import { answer, COMMON_HEADERS } from "../http/answer.js";
 import type { Exchange, Parameter, Route } from "../http/route.js";
+import type { SharedProblems } from "../port-problems.js";
 import { quantityIn, switchIn, textIn, timeIn } from "../query.js";
 import { formatFor, MEDIA_TYPES } from "./event-lines.js";
 import type { EventStreams } from "./event-streams.js";
@@ -64,10 +65,11 @@ export interface ReadRoutesOptions {
   readonly readers: Readers;
   /** The query parameters and the handler for requests with `?group=`. */
   readonly groups: { readonly query: Readonly<Record<string, Parameter>>; readonly work: Route["run"] };
-  readonly warn: (what: string) => void;
+  readonly problems: SharedProblems;
 }
 
-export function readRoutes({ host, clients, streams, readers, groups, warn }: ReadRoutesOptions): readonly Route[] {
+export function readRoutes({ host, clients, streams, readers, groups, problems }: ReadRoutesOptions): readonly Route[] {
+  const warn = (message: string) => problems.raise("http-answer-warns", message, message);
   const topics = host.events;
 
   const readerOf = ({ client, params, query }: Exchange, name: string): ReaderName => {

@@ -9,7 +9,7 @@ const READER = { client: "till", topic: "shop/sales", name: "billing" };
 const readersAt = ({ host }: VirtualNode, options?: Partial<ReadersOptions>) =>
   new Readers({
     ...{ clock: host.clock, disk: host.diskAt("readers"), shares: host.shares },
-    ...{ isClient: () => true, warn: expect.fail, loadRecord: async () => undefined },
+    ...{ isClient: () => true, problems: { raise: (kind) => expect.fail(kind) }, loadRecord: async () => undefined },
     ...options,
   });
 

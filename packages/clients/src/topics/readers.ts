@@ -16,11 +16,13 @@ import {
 } from "@meshwork/events";
 import { type Disk, KEEPERS_WORD, memoryOf, type Position, type PositionGate, positionToText } from "@meshwork/log";
 import { ClientError } from "../errors.js";
+import type { SharedProblems } from "../port-problems.js";
 import type { Warning } from "./warnings.js";
 
 export type ReaderName = CursorName;
 
-export interface ReadersOptions extends Omit<ClientReaderOptions, "signal"> {
+export interface ReadersOptions extends Omit<ClientReaderOptions, "signal" | "warn"> {
+  readonly problems: Pick<SharedProblems, "raise">;
   /** The folder of the cursor files. */
   readonly disk: Disk;
   readonly shares: Shares;
@@ -38,12 +40,19 @@ export class Readers {
   #loading: Promise<void> | undefined;
 
   constructor(options: ReadersOptions) {
-    this.#options = { ...options, signal: this.#end.signal };
+    const warn = (message: string) => options.problems.raise("http-reader-stays-local", message, message);
+    this.#options = { ...options, warn, signal: this.#end.signal };
     this.#stopWatching = options.removals?.addUser(() =>
       this.#load()
         .then(() => this.#removeDeleted())
         // Only warn, because a failure to delete the cursor files must not prevent the deletion of the topic's events.
-        .catch((error) => options.warn(`the readers of a deleted topic stay on this disk: ${error.message}`)),
+        .catch((error) =>
+          options.problems.raise(
+            "http-readers-not-deleted",
+            "",
+            `the readers of a deleted topic stay on this disk: ${error.message}`,
+          ),
+        ),
     );
   }
 
@@ -104,7 +113,11 @@ export class Readers {
     return this.#with(name, async (reader) => {
       const warnings: Warning[] = reader.isNew ? ["new-reader"] : [];
       if (await reader.spread()) return warnings;
-      this.#options.warn(`not all keepers have confirmed the reader ${name.name} of ${name.client} in ${name.topic}`);
+      this.#options.problems.raise(
+        "http-answer-warns",
+        idOf(name),
+        `not all keepers have confirmed the reader ${name.name} of ${name.client} in ${name.topic}`,
+      );
       return [...warnings, "cursor-not-copied"];
     });
   }
@@ -192,7 +205,12 @@ export class Readers {
       this.#readers.set(idOf(files.name), new ClientReader(this.#options, share, files, position));
     }
     await this.#removeDeleted();
-    if (lost > 0) this.#options.warn(`the positions of ${lost} readers are damaged, so only the mesh has them`);
+    if (lost > 0)
+      this.#options.problems.raise(
+        "http-readers-damaged",
+        "",
+        `the positions of ${lost} readers are damaged, so only the mesh has them`,
+      );
   }
 
   async close(): Promise<void> {

@@ -8,6 +8,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { Socket } from "node:net";
 import { getRequestListener } from "@hono/node-server";
 import type { OpenAPIHono } from "@hono/zod-openapi";
+import type { Problems } from "@meshwork/base";
 import { OpenConnections } from "@meshwork/node/parts";
 import { continueTrace, type Telemetry } from "@meshwork/telemetry";
 import { encodeStatus } from "@meshwork/telemetry/intake";
@@ -69,7 +70,7 @@ export interface HttpServerOptions {
   /** Returns the current time, which the server uses for rate limiting. */
   readonly nowMs: () => number;
   readonly onInternal: (error: unknown) => void;
-  readonly warn: (text: string) => void;
+  readonly problems: Problems;
 }
 
 const SECURITY_HEADERS: Readonly<Record<string, string>> = {
@@ -206,7 +207,7 @@ export function createHttpServer(options: HttpServerOptions): { server: Server; 
     },
   );
   server.timeout = limits.sendTimeoutMs ?? 60_000;
-  const tls = options.certificate && new TlsPort(server, options.certificate, headersTimeout, options.warn);
+  const tls = options.certificate && new TlsPort(server, options.certificate, headersTimeout, options.problems);
   // Run before the server's own listener, which would start to read from the socket.
   server.prependListener("connection", (socket: Socket) => {
     if (!connections.add(socket)) options.metrics.http.countRefusedConnection();

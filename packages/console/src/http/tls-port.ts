@@ -9,12 +9,12 @@
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
 import { createServer, type Server as TlsServer } from "node:tls";
-import { isLoopback } from "@meshwork/base";
+import { isLoopback, type Problems } from "@meshwork/base";
 
 /** The `Certificate` of `@meshwork/clients` has this form. It loads a renewed certificate without a restart. */
 export interface ServerCertificate {
   read(): { readonly cert: string; readonly key: string };
-  follow(server: Pick<TlsServer, "setSecureContext">, onFailed: (error: unknown) => void): void;
+  follow(server: Pick<TlsServer, "setSecureContext">, problems: Problems): void;
   stop(): void;
 }
 
@@ -39,7 +39,7 @@ export class TlsPort {
   readonly #opening = new Set<Socket>();
 
   /** Takes over the server's new connections. A client gets `timeoutMs` for its first byte and its handshake. */
-  constructor(server: Server, certificate: ServerCertificate, timeoutMs: number, warn: (text: string) => void) {
+  constructor(server: Server, certificate: ServerCertificate, timeoutMs: number, problems: Problems) {
     this.#certificate = certificate;
     const [serveHttp] = server.listeners("connection") as [(socket: Socket) => void];
     const serve = (socket: Socket): void => {
@@ -47,7 +47,7 @@ export class TlsPort {
       serveHttp.call(server, socket);
     };
     const tls = createServer({ ...certificate.read(), ALPNProtocols: ["http/1.1"] }, serve);
-    certificate.follow(tls, (error) => warn(`the old certificate stays in use: ${(error as Error).message}`));
+    certificate.follow(tls, problems);
     server.removeAllListeners("connection").on("connection", (socket: Socket) => {
       if (socket.destroyed) return;
       const ends = endsOf(socket);

@@ -74,6 +74,7 @@ export class VirtualNode {
   readonly #options: VirtualNodeOptions;
   #closing: Promise<Leftovers> | undefined;
   #isDrained = false;
+  readonly #logListeners: ((line: ProblemLine) => void)[] = [];
   readonly #parts: VirtualPart[] = [];
   readonly #rulesListeners = new Set<() => void>();
 
@@ -136,7 +137,10 @@ export class VirtualNode {
       },
       tracing: { headers: () => ({}), begin: () => () => {} },
       onClientGone: () => {},
-      problems: new Problems(life.clock, (line) => this.logged.push(line)),
+      problems: new Problems(life.clock, (line) => {
+        this.logged.push(line);
+        for (const listener of this.#logListeners) listener(line);
+      }),
       report: (notice) => {
         this.notices.push(notice);
         this.onNotice?.(notice);
@@ -151,6 +155,11 @@ export class VirtualNode {
     this.entry = { ...this.entry, record: { ...this.entry.record, servesGroups } };
     this.members.learn(this.entry, this.life.clock.nowMs());
     this.#options.onChange(this);
+  }
+
+  /** Calls the listener with each further line of `logged`. */
+  onLogged(listener: (line: ProblemLine) => void): void {
+    this.#logListeners.push(listener);
   }
 
   /** Adds a service, such as an MQTT hub, that `close` ends in the same steps as on a real node. */

@@ -295,7 +295,7 @@ export class Connection {
   }
 
   #fail(error: unknown): void {
-    if (!(error instanceof Refusal || error instanceof MeshError)) this.#options.host.warn(error as Error);
+    if (!(error instanceof Refusal || error instanceof MeshError)) this.#options.host.problems.unexpected(error);
     this.destroy(`its connection is closed: ${(error as Error).message}`);
   }
 

@@ -4,7 +4,6 @@
  * `Broker` owns the server and calls `close`. The listeners limit the number of connections.
  */
 import { every, within } from "@meshwork/base";
-import { LimitedLog } from "@meshwork/clients";
 import type { BrokerHost, Handlers } from "../call.js";
 import { API_VERSIONS } from "../wire/codec.js";
 import { ErrorCode } from "../wire/error-codes.js";
@@ -15,8 +14,6 @@ import type { ClientList } from "./login.js";
 import { TopicUsers } from "./topic-users.js";
 
 const CHECK_MS = 1_000;
-/** `mesh node` prints refusals even if logging is off, so strangers must not be able to write many. */
-const LINES_A_SECOND = 10;
 const MAX_LINE_CHARS = 1_000;
 const NEWEST_API_VERSIONS = API_VERSIONS.find(({ name }) => name === "ApiVersions")!.maxVersion;
 
@@ -26,7 +23,6 @@ export class Server {
   readonly #host: BrokerHost;
   readonly #options: ConnectionOptions;
   readonly #connections = new Set<Connection>();
-  readonly #log: LimitedLog;
   readonly #stopChecks: () => void;
   readonly #removeStatus: () => void;
   /** Set when the server has stopped accepting connections. It resolves when the last connection has ended. */
@@ -35,7 +31,7 @@ export class Server {
 
   /** `handlers` answer all APIs besides ApiVersions and the login. */
   constructor(host: BrokerHost, handlers: Handlers, clients: ClientList) {
-    const { clock, report } = host;
+    const { clock } = host;
     const { requests } = this.counts;
     const apiKeys = API_VERSIONS.filter(({ name }) => name in handlers || /^(ApiVersions|Sasl)/.test(name));
     const ApiVersions: Handlers["ApiVersions"] = (_, { version }) => {
@@ -45,11 +41,6 @@ export class Server {
     const topicUsers = new TopicUsers(clock);
     this.#removeStatus = host.events.addStatus((key) => ({ kafka: topicUsers.of(key) }));
     this.#host = host;
-    this.#log = new LimitedLog(
-      (message) => report({ kind: "status", level: "warn", message }),
-      LINES_A_SECOND,
-      clock.nowMs,
-    );
     this.#options = {
       ...{ host, clients, topicUsers, handlers: { ...handlers, ApiVersions } },
       onRequest: (api) => {
@@ -70,7 +61,6 @@ export class Server {
   sizes(): Record<string, number> {
     return {
       kafkaClients: this.#connections.size,
-      kafkaRefusals: this.#log.size,
       kafkaTopicUsers: this.#options.topicUsers.size,
     };
   }
@@ -84,12 +74,12 @@ export class Server {
     else incoming.stream.destroy();
   }
 
-  /** Counts and logs a refusal. The same line appears at most once a minute. */
+  /** Counts and logs a refusal. */
   refused(who: string, message: string): void {
     this.counts.refusals++;
     const line = `Kafka client ${who}: ${message}`.slice(0, MAX_LINE_CHARS);
     // The line may quote the client's own text, which must not begin another line or control a terminal.
-    this.#log.add(line.replace(/[\p{Cc}\p{Zl}\p{Zp}]+/gu, " "));
+    this.#host.problems.raise("kafka-client-refused", line, line.replace(/[\p{Cc}\p{Zl}\p{Zp}]+/gu, " "));
   }
 
   #check(): void {

@@ -4,8 +4,7 @@
  * `Server` owns this object. It holds at most `MAX_PAIRS` pairs of client and topic, and forgets first the pair that
  * was used least recently.
  */
-import { setNewest } from "@meshwork/base";
-import { withoutTokens } from "@meshwork/clients";
+import { setNewest, withoutTokens } from "@meshwork/base";
 import type { Clock } from "@meshwork/log";
 import type { KafkaClientFigures } from "@meshwork/protocol";
 import type { Call, TopicUse } from "../call.js";

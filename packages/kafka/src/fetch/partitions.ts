@@ -59,7 +59,7 @@ export const lostEvents = ({ topic }: OpenTopic): Refusal =>
 /** Logs why a partition cannot be read, and returns the code for the client. */
 export function codeOfFailure(error: unknown, { name }: OpenTopic, call: Call, host: BrokerHost): ErrorCode {
   const isExpected = error instanceof Refusal || error instanceof MeshError || (error as NodeJS.ErrnoException).code;
-  if (!isExpected) host.warn(error as Error);
+  if (!isExpected) host.problems.unexpected(error);
   else if (!call.signal.aborted) call.refused(`${name} cannot be read: ${(error as Error).message}`);
   return error instanceof Refusal ? error.code : ErrorCode.KAFKA_STORAGE_ERROR;
 }

@@ -152,7 +152,9 @@ export class Readers {
       if (event.hasChosen(partitions)) hasDiffered ||= event.chosenPartition !== event.defaultPartitionOf(partitions);
       else hasPlaced = true;
       if (hasPlaced && hasDiffered)
-        this.#host.warn(
+        this.#host.problems.raise(
+          "kafka-partitioners-differ",
+          name,
           `consumers of ${name} may end with an old value of a key, because its producers choose other partitions for keys than the port does for the topic's other events. Give the producers Java's partitioner, as with partitioner=murmur2_random in librdkafka`,
         );
     };
@@ -160,7 +162,9 @@ export class Readers {
 
   #onOutdated(name: string, winnerMs: number): void {
     if (winnerMs - this.#host.clock.wallMs() > CLOCK_SLACK_MS)
-      this.#host.warn(
+      this.#host.problems.raise(
+        "kafka-values-withheld",
+        name,
         `consumers do not get some values of ${name}, because earlier values of the same keys have a time in the future. Check the clocks of the nodes, and set these keys again through a table, which always wins`,
       );
   }

@@ -74,7 +74,9 @@ export class Commits {
     const { values, fault } = await this.#files.load();
     for (const entry of values.values()) this.#put(entry);
     if (fault !== undefined)
-      this.#host.warn(
+      this.#host.problems.raise(
+        "kafka-file-damaged",
+        "the commits",
         `${fault}, so Kafka's groups may have lost their newest commits, and may get some records again. Unless the machine has lost power, check its disk`,
       );
   }
@@ -140,9 +142,12 @@ export class Commits {
   async stored(): Promise<boolean> {
     try {
       if (!this.#isStored) await this.#write.request();
+      this.#host.problems.clear("kafka-cannot-store", "the commits");
       return true;
     } catch (error) {
-      this.#host.warn(
+      this.#host.problems.raise(
+        "kafka-cannot-store",
+        "the commits",
         `the commits of Kafka's groups cannot be stored (${(error as Error).message}); check the disk and its space`,
       );
       return false;

@@ -232,8 +232,11 @@ export class Groups implements Area {
     for (const entry of this.#commits.all) {
       if (this.#noteSubscribers(entry) || !hasExpired(entry, this.#host.events.retentionClock)) continue;
       this.#remove(entry);
-      this.#host.warn(
+      this.#host.problems.raise(
+        "kafka-commits-ended",
+        entry.topic,
         `the Kafka group ${quoted(entry.group)} has not read ${entry.topic} for ${EXPIRY_DAYS} days, so its commits have expired. If it returns, it begins where its auto.offset.reset says`,
+        { isNews: true },
       );
     }
     void this.#commits.stored();

@@ -4,7 +4,7 @@
  *
  * The publisher caches the last position of each entry of `Commits`, as long as the entry's share has room for it.
  */
-import { forEachLimited, type Hold, type MeshError, RepeatLimit, Serial, within } from "@meshwork/base";
+import { forEachLimited, type Hold, type MeshError, Serial, within } from "@meshwork/base";
 import type { KafkaProgress } from "@meshwork/events";
 import { memoryOf } from "@meshwork/log";
 import type { BrokerHost } from "../call.js";
@@ -17,7 +17,6 @@ import { commitsOf, type Reconciler } from "./reconciler.js";
 
 const PAUSE_MS = 5_000;
 const LANES = 8;
-const WARN_AGAIN_MS = 86_400_000;
 /** A restored node may lack records that other keepers have. It asks them for this long, and has their copies afterwards. */
 const ASKING_MS = 300_000;
 /** Neither a silent keeper nor a long round delays a client or the node's stop by more than this. */
@@ -49,7 +48,6 @@ export class Publisher {
   readonly #deleted = new Set<string>();
   readonly #cache = new Map<string, Cached>();
   readonly #rounds = new Serial(() => this.#round());
-  readonly #longNames = new RepeatLimit(WARN_AGAIN_MS);
   /** The number of entries that have left `#due`, and are being published now. */
   #publishing = 0;
   #asksKeepersUntilMs: number;
@@ -110,11 +108,16 @@ export class Publisher {
       if (this.#isClosed) return;
       this.#due.delete(key);
       this.#publishing++;
-      await this.#publish(key, name).catch((error: Error) => {
+      const subject = `${name.group} in ${name.topic}`;
+      const onPublished = () => this.#parts.host.problems.clear("kafka-lag-unpublished", subject);
+      await this.#publish(key, name).then(onPublished, (error: Error) => {
         this.changed(name);
         if (error instanceof Refusal || this.#isClosed || (error as MeshError).code === "MESH_E_CLOSED") return;
-        this.#parts.host.warn(
+        this.#parts.host.problems.raise(
+          "kafka-lag-unpublished",
+          subject,
           `the lag of the Kafka groups of ${name.topic} cannot be published, so it may be shown too high: ${error.message}`,
+          { lasts: () => this.#parts.commits.get(name) !== undefined },
         );
       });
       this.#publishing--;
@@ -174,8 +177,9 @@ export class Publisher {
 
   #warnOfLongName(topic: string): void {
     const { host } = this.#parts;
-    if (!this.#longNames.allows(topic, host.clock.nowMs())) return;
-    host.warn(
+    host.problems.raise(
+      "kafka-name-too-long",
+      topic,
       `mesh topics and the alerts do not cover the Kafka groups of ${topic}, because that name has more than 52 characters. Use kafka-consumer-groups.sh --describe`,
     );
   }

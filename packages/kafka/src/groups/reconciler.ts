@@ -123,10 +123,14 @@ export class Reconciler {
   }
 
   #move(entry: TopicCommits, how: string, keepsMembers = false): TopicCommits {
+    const kind = this.#commits.get(entry)?.base === DELETED ? "kafka-commits-ended" : "kafka-group-moved";
     this.#commits.set(entry);
     void this.#commits.stored();
-    this.#host.warn(
+    this.#host.problems.raise(
+      kind,
+      `${entry.group} in ${entry.topic}`,
       `the Kafka group ${quoted(entry.group)} reads ${entry.topic} ${how}. It may get records again. To choose another offset, stop its consumers, and run kafka-consumer-groups.sh --reset-offsets`,
+      { isNews: true },
     );
     if (!keepsMembers) this.#coordinator.run(entry.group, (group) => group.clear(ErrorCode.UNKNOWN_MEMBER_ID));
     return entry;

@@ -124,8 +124,9 @@ export class CatchUp {
         this.failure = undefined;
       } catch (error) {
         this.failure = error as Error;
+        const lasts = () => this.failure !== undefined && this.running !== undefined;
         const why = `some events of ${context.name} cannot get their offsets yet: ${this.failure.message}`;
-        if (!isOver()) context.host.warn(why);
+        if (!isOver()) context.host.problems.raise("kafka-offsets-missing", context.name, why, { lasts });
       }
       this.review();
       const isStuck =

@@ -143,7 +143,8 @@ test.each([true, false])("deleted events that come back get offsets, with a warn
     const ledger = await watch.open(mesh.start("office", { keep: { sales: {} } }), "sales");
     await mesh.sleep(120_000);
     expect(numbersIn((await watch.read(ledger))[0])).toEqual([...upTo(20, count + 1), ...upTo(count)]);
-    expect(watch.lines).toEqual([expect.stringContaining(had ? "a second time" : "out of order")]);
+    const words = had ? "a second time" : "out of order";
+    expect(watch.lines).toEqual([expect.stringContaining(words), `${watch.lines[0]} (10 times so far)`]);
   }),
 );
 

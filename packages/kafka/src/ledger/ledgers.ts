@@ -59,7 +59,11 @@ export class Ledgers {
       const partitions = this.partitionsOf(topic);
       if (partitions !== undefined) await this.open(topic, partitions);
     } catch (error) {
-      if (!this.#isClosed) this.#host.warn(ledgerError(name, error as Error));
+      const { events, self } = this.#host;
+      const key = `${self.mesh}/${name}`;
+      const lasts = () => this.#slots.get(key)?.ledger === undefined && events.removals.refusalOf(key) === undefined;
+      if (!this.#isClosed)
+        this.#host.problems.raise("kafka-offsets-missing", name, ledgerError(name, error as Error), { lasts });
     }
   }
 

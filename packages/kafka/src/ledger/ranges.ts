@@ -8,7 +8,7 @@
  *
  * `Ledgers` owns the instance. It forgets the oldest of `MAX_TOPICS` topics, and the oldest of a topic's `MAX_RANGES`.
  */
-import { setNewest } from "@meshwork/base";
+import { attempt, setNewest } from "@meshwork/base";
 import { DamagedFile, SmallFile } from "@meshwork/log";
 import { type BrokerHost, PORT_FOLDER } from "../call.js";
 
@@ -53,7 +53,9 @@ export class Ranges {
 
   constructor(host: BrokerHost) {
     this.#host = host;
-    this.#file = new SmallFile(host.diskAt(PORT_FOLDER), "kafka-ranges", "ranges.json", host.warn);
+    this.#file = new SmallFile(host.diskAt(PORT_FOLDER), "kafka-ranges", "ranges.json", (error) =>
+      host.problems.raise("kafka-file-damaged", "ranges.json", error),
+    );
     const stored = this.#read();
     this.epoch = this.#epochAfter(stored?.epoch ?? 0);
     this.clusterId = stored?.clusterId ?? this.#drawClusterId();
@@ -77,7 +79,11 @@ export class Ranges {
       });
     } catch (error) {
       if (!(error instanceof DamagedFile)) throw error;
-      this.#host.warn(`${this.#file.path} is damaged, so the port takes a new cluster id; check the disk`);
+      this.#host.problems.raise(
+        "kafka-file-damaged",
+        this.#file.name,
+        `${this.#file.path} is damaged, so the port takes a new cluster id; check the disk`,
+      );
       return undefined;
     }
   }
@@ -142,7 +148,14 @@ export class Ranges {
     try {
       this.#store();
     } catch (error) {
-      this.#host.warn(`${this.#file.path} cannot be written: ${(error as Error).message}`);
+      // Each check tries the write again.
+      const lasts = () => attempt(() => this.#store() ?? true) === undefined;
+      this.#host.problems.raise(
+        "kafka-cannot-store",
+        this.#file.name,
+        `${this.#file.path} cannot be written: ${(error as Error).message}`,
+        { lasts },
+      );
     }
   }
 

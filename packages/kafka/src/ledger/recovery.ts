@@ -47,7 +47,9 @@ export function knownTo({ seen, lost }: Log): Position {
 function numberingOf({ host, name }: LedgerContext, state: NumberingState): Numbering {
   const repeated = `events of ${name} that this node had deleted have come back from other nodes, and get new offsets. Consumers that have read these events before get them a second time`;
   const late = `events of ${name} have reached this node after later events of their writer, so consumers get them out of order. This happens when lost events are repaired, or when retention deletes events before all keepers have them`;
-  return new Numbering(state, host.self.id, (isRepeat) => host.warn(isRepeat ? repeated : late));
+  return new Numbering(state, host.self.id, (isRepeat) =>
+    host.problems.raise(isRepeat ? "kafka-events-returned" : "kafka-events-late", name, isRepeat ? repeated : late),
+  );
 }
 
 /** A new ledger gets the number `partitions`. No file of the log may be removed until the promise has settled. */

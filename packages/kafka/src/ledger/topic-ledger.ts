@@ -78,7 +78,10 @@ export class TopicLedger extends LedgerView implements Ledger, LogFollower {
       state,
       absent: checkpoint ? decodeEvents(checkpoint.absent, log.seen.incarnations) : new Position(),
       behind: () => this.#catchUp.behind,
-      onStored: () => this.#onChange(),
+      onStored: () => {
+        context.host.problems.clear("kafka-cannot-store", context.name);
+        this.#onChange();
+      },
       onFailed: (error) => this.#onFailed(error),
     });
     this.#catchUp = new CatchUp({
@@ -111,7 +114,8 @@ export class TopicLedger extends LedgerView implements Ledger, LogFollower {
     try {
       // On a full disk, a ledger that continues can still serve the offsets that it has given before.
       await this.#checkpoints.store().catch((error) => (checkpoint ? undefined : Promise.reject(error)));
-      if (warning !== undefined) this.context.host.warn(warning);
+      if (warning !== undefined)
+        this.context.host.problems.raise("kafka-new-offsets", this.context.name, warning, { isNews: true });
       await this.#shrinking.run(() => this.#moveStarts()).catch((error) => this.isClosed && Promise.reject(error));
       this.checkOpen();
     } catch (error) {
@@ -244,7 +248,12 @@ export class TopicLedger extends LedgerView implements Ledger, LogFollower {
       return;
     }
     const { host, name } = this.context;
-    host.warn(`the offsets of ${name} cannot be stored: ${error.message}; check the disk and its free space`);
+    host.problems.raise(
+      "kafka-cannot-store",
+      name,
+      `the offsets of ${name} cannot be stored: ${error.message}; check the disk and its free space`,
+      { lasts: () => !this.context.topic.log.isClosed },
+    );
     if (this.unwrittenBytes > MAX_UNWRITTEN_BYTES) void this.close();
   }
 
@@ -300,7 +309,7 @@ export class TopicLedger extends LedgerView implements Ledger, LogFollower {
       try {
         listener(batches);
       } catch (error) {
-        this.context.host.warn(error as Error);
+        this.context.host.problems.unexpected(error);
       }
     }
   }

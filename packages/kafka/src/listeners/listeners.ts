@@ -2,6 +2,7 @@
 import type { Socket } from "node:net";
 import { isLoopback, MeshError, POOLS, type Shares } from "@meshwork/base";
 import { type OnRefused, type Place, Places, TcpListener } from "@meshwork/clients";
+import type { BrokerHost } from "../call.js";
 import type { Incoming } from "../connection/incoming.js";
 import type { KafkaSettings } from "../options.js";
 import { hostReachedBy } from "./reached-host.js";
@@ -17,15 +18,14 @@ interface ListenersOptions {
   readonly onIncoming: (incoming: Incoming) => void;
   /** Called when a listener closes a connection before its login. */
   readonly onRefused: OnRefused;
-  /** Called with errors that do not stop the listeners, such as a renewed certificate that cannot be read. */
-  readonly onError: (error: unknown) => void;
+  readonly problems: BrokerHost["problems"];
 }
 
 /** Throws MESH_E_BAD_OPTION, MESH_E_PORT_TAKEN or MESH_E_BIND. */
 export async function openListeners(
   shares: Shares,
   settings: KafkaSettings,
-  { onIncoming, onRefused, onError }: ListenersOptions,
+  { onIncoming, onRefused, problems }: ListenersOptions,
 ): Promise<Listeners> {
   const maxConnections = POOLS.kafkaConnections.total;
   const whenFull = `the port has ${maxConnections} connections, which is its limit`;
@@ -46,7 +46,7 @@ export async function openListeners(
       places,
       onAccepted,
       onRefused,
-      onError,
+      problems,
     });
     listeners.push(listener);
     return listener.listen();
@@ -56,7 +56,8 @@ export async function openListeners(
   // IPv6 needs no such listener, so only a taken port is worth a warning.
   if (settings.ip === "127.0.0.1" || settings.ip === "0.0.0.0")
     await listen("::1", port).catch((error) => {
-      if (error instanceof MeshError && error.code === "MESH_E_PORT_TAKEN") onError(error);
+      if (error instanceof MeshError && error.code === "MESH_E_PORT_TAKEN")
+        problems.raise("kafka-ipv6-taken", "", error);
     });
   return {
     port,

@@ -75,8 +75,11 @@ export class ChangeTimes {
       return times.reading;
     }
     if (isFarBehind)
-      this.#host.warn(
+      this.#host.problems.raise(
+        "kafka-clock-behind",
+        name,
         `this machine's clock is behind a record of ${name}. New values of ${futureKeys ? "that record's key" : "all keys"} get that record's time, so they can win against newer values from other nodes. Check the clock.`,
+        { lasts: () => !ledger.isClosed && latestMs - this.#host.clock.wallMs() > CLOCK_SLACK_MS },
       );
     times.timeMs = Math.max(nowMs, futureKeys ? times.timeMs + stepMs : latestMs);
     times.incarnation = incarnation;

@@ -36,12 +36,21 @@ export class CopyWaits {
 
   /** Resolves when enough keepers have the records that are stored so far. Otherwise it rejects with a `Refusal`. */
   async wait(served: ServedTopic, timeoutMs: number, signal: AbortSignal): Promise<void> {
+    let isWaiting = true;
+    const lasts = () => isWaiting || (!served.ledger.isClosed && this.#isBehind(served));
     const cancel = this.#host.clock.inBackground(SLOW_MS, () =>
-      this.#host.warn(
+      this.#host.problems.raise(
+        "kafka-copies-missing",
+        served.name,
         `producers of ${served.name} are waiting, because fewer than ${this.#copies} other keepers confirm their records; start a keeper, or lower --kafka-copies`,
+        { lasts },
       ),
     );
-    if (await this.#confirm(served, timeoutMs, signal).finally(cancel)) return;
+    const isConfirmed = await this.#confirm(served, timeoutMs, signal).finally(() => {
+      isWaiting = false;
+      cancel();
+    });
+    if (isConfirmed) return;
     throw new Refusal(
       ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
       `the records are on this disk, but fewer than ${this.#copies} other keepers have confirmed them; start a keeper, or lower --kafka-copies`,
@@ -50,17 +59,23 @@ export class CopyWaits {
 
   /** Throws a `Refusal` while the keepers are behind. Call this before storing a batch that is not idempotent. */
   check(served: ServedTopic): void {
+    if (!this.#isBehind(served)) return;
+    throw new Refusal(
+      ErrorCode.NOT_ENOUGH_REPLICAS,
+      `fewer than ${this.#copies} other keepers have confirmed the earlier records; start a keeper, or lower --kafka-copies`,
+    );
+  }
+
+  /** Whether the last wait has failed. If it has, a probe finds out in the background when the keepers are back. */
+  #isBehind(served: ServedTopic): boolean {
     const { ledger } = served;
-    if (!this.#behind.has(ledger)) return;
+    if (!this.#behind.has(ledger)) return false;
     if (!this.#probed.has(ledger)) {
       this.#probed.add(ledger);
       const end = () => this.#probed.delete(ledger);
       void this.#probe(served).then(end, end);
     }
-    throw new Refusal(
-      ErrorCode.NOT_ENOUGH_REPLICAS,
-      `fewer than ${this.#copies} other keepers have confirmed the earlier records; start a keeper, or lower --kafka-copies`,
-    );
+    return true;
   }
 
   async #probe(served: ServedTopic): Promise<void> {

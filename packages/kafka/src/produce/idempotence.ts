@@ -107,8 +107,11 @@ export class Idempotence {
         "this node is getting its own events back from other keepers; producers go on by themselves within a minute",
       );
     if (isBehind)
-      this.#host.warn(
+      this.#host.problems.raise(
+        "kafka-may-store-twice",
+        name,
         `this disk lacks events that this node has appended to ${name}, as after a restore. A producer from before then may store its unacknowledged records a second time.`,
+        { isNews: true },
       );
   }
 

@@ -216,7 +216,7 @@ export class TopicWrite {
     } catch (error) {
       // The batch is stored. After an error, a producer that is not idempotent would store it again.
       if (producerId >= 0) throw error;
-      this.#parts.host.warn(error as Error);
+      this.#parts.host.problems.unexpected(error);
       return -1;
     }
   }
@@ -262,7 +262,7 @@ export function noteRefused(idempotence: Idempotence, topic: string, { index, re
 /** Producers retry after a storage error, which is right for a full disk, a full share and a node that stops. */
 export function refusalOf(error: unknown, host: BrokerHost): Refusal {
   if (error instanceof Refusal) return error;
-  if (!(error instanceof MeshError)) host.warn(error as Error);
+  if (!(error instanceof MeshError)) host.problems.unexpected(error);
   const isForbidden = error instanceof MeshError && ["MESH_E_NOT_ADMITTED", "MESH_E_REFUSED"].includes(error.code);
   return new Refusal(
     isForbidden ? ErrorCode.TOPIC_AUTHORIZATION_FAILED : ErrorCode.KAFKA_STORAGE_ERROR,

@@ -23,6 +23,10 @@ export function virtualHost(
     lines.push(message);
     onLine?.(message, detail);
   };
+  node.onLogged(({ kind, text, thrown, hasEnded }) => {
+    if (!hasEnded && /^(kafka|port)-/.test(kind.name))
+      report({ message: text, detail: (thrown as Error | undefined)?.stack });
+  });
   return brokerHostOf(
     { self: { ...self, name: node.name }, clock, random, diskAt, members, problems, events: node.events, report },
     { partitions: new Map(), copies: 0, isTestMode: false, ...settings },

@@ -76,8 +76,10 @@ export async function createTopic(wanted: Wanted, creation: Creation): Promise<C
   const unmet = ignored.map(([name]) => name).concat(wanted.replicationFactor > 1 ? "replication factor" : []);
   if (created.isLocal && host.settings.copies > 0) unmet.push("--kafka-copies");
   // Kafka Streams always asks for a size of segments, which changes nothing that a client could notice.
-  const level = unmet.every((name) => name.startsWith("segment.")) ? "info" : "warn";
-  host.report({ kind: "status", level, message: noticeOf(created, unmet) });
+  const isMet = unmet.every((name) => name.startsWith("segment."));
+  const message = noticeOf(created, unmet);
+  if (isMet) host.report({ kind: "status", level: "info", message });
+  else host.problems.raise("kafka-settings-ignored", name, message, { isNews: true });
   return { ...answer, configs };
 }
 

@@ -20,8 +20,8 @@ export class KeeperWatch {
   readonly #list: TopicList;
   /** The topics that this node does not keep, with the time of the first Produce that has not been checked yet. */
   readonly #producedAtMs = new Map<string, number>();
-  /** The topics of which the operator has been told. */
-  readonly #told = new Set<string>();
+  /** The local topics whose copy has met a keeper since the start. */
+  readonly #metKeeper = new WeakSet<LocalTopic>();
   readonly #closing = new AbortController();
   readonly #stopChecking: () => void;
   readonly #copying = new Map<LocalTopic, Promise<void>>();
@@ -33,7 +33,7 @@ export class KeeperWatch {
   }
 
   get size(): number {
-    return this.#producedAtMs.size + this.#told.size + this.#copying.size;
+    return this.#producedAtMs.size + this.#copying.size;
   }
 
   /** Call this for each Produce to a topic that this node does not keep. */
@@ -41,16 +41,15 @@ export class KeeperWatch {
     if (!this.#producedAtMs.has(topic)) this.#producedAtMs.set(topic, this.#host.clock.nowMs());
   }
 
-  forget(topic: string): void {
-    this.#told.delete(topic);
-  }
-
   #check(): void {
+    const { events, problems } = this.#host;
     for (const [topic, atMs] of this.#producedAtMs) {
       if (this.#host.clock.nowMs() - atMs < CHECK_MS) continue;
       this.#producedAtMs.delete(topic);
-      if (this.#list.hasKeeper(topic)) this.#told.delete(topic);
-      else this.#tell(topic, withoutKeeper(this.#list.kafkaNameOf(topic), topic));
+      const lasts = () =>
+        !this.#list.hasKeeper(topic) && events.removals.refusalOf(events.topic(topic).key) === undefined;
+      if (lasts())
+        problems.raise("kafka-no-keeper", topic, withoutKeeper(this.#list.kafkaNameOf(topic), topic), { lasts });
     }
     this.#checkAll((local) => !this.#copying.has(local));
   }
@@ -69,7 +68,7 @@ export class KeeperWatch {
   }
 
   async #checkCreated(local: LocalTopic, listStored: () => Promise<readonly string[]>): Promise<void> {
-    const { events, warn } = this.#host;
+    const { events, problems } = this.#host;
     const { signal } = this.#closing;
     const topic = meshNameOf(local.label);
     const hasEnded = () => signal.aborted || events.localTopics.all.get(local.label) !== local;
@@ -78,24 +77,30 @@ export class KeeperWatch {
     if (local.target) events.host.leaf?.uses(topic);
     const hasKeeper = this.#list.hasKeeper(topic);
     if (!local.target) {
-      if (hasKeeper && this.#list.isNamed(topic)) this.#tell(local.name, keptApart(local, topic));
+      const lasts = () => !hasEnded() && this.#list.hasKeeper(topic) && this.#list.isNamed(topic);
+      if (lasts()) problems.raise("kafka-topic-apart", local.label, keptApart(local, topic), { lasts });
       return;
     }
     // Only the first copy with a keeper checks for a restore, because the check asks all keepers.
-    const onBehind = hasKeeper && !this.#told.has(local.name) ? () => warn(repeated(local, topic)) : undefined;
-    if (hasKeeper) this.#tell(local.name, copied(local, topic));
+    const onBehind =
+      hasKeeper && !this.#metKeeper.has(local)
+        ? () => problems.raise("kafka-may-store-twice", local.label, repeated(local, topic), { isNews: true })
+        : undefined;
+    if (hasKeeper) this.#metKeeper.add(local);
+    if (hasKeeper) problems.raise("kafka-topic-copied", local.name, copied(local, topic));
     // Copying goes on while the keepers are away. Otherwise the local topic's retention would delete the records.
     else if (!(await listStored()).includes(topic) || hasEnded()) return;
     const share = events.shares.open(clientUser(String(local.settings.creator)));
-    await events.localTopics.copy(local, topic, { share, signal, onBehind }).catch((error: Error) => {
+    const onCopied = () => problems.clear("kafka-copy-fails", local.label);
+    await events.localTopics.copy(local, topic, { share, signal, onBehind }).then(onCopied, (error: Error) => {
       if (hasEnded()) return;
-      warn(`the records of ${local.label} cannot be copied to the mesh, and the node tries again: ${error.message}`);
+      problems.raise(
+        "kafka-copy-fails",
+        local.label,
+        `the records of ${local.label} cannot be copied to the mesh, and the node tries again: ${error.message}`,
+        { lasts: () => !hasEnded() },
+      );
     });
-  }
-
-  #tell(topic: string, message: string): void {
-    if (!this.#told.has(topic)) this.#host.warn(message);
-    this.#told.add(topic);
   }
 
   async close(): Promise<void> {

@@ -53,7 +53,9 @@ export class ServedTopics implements TopicSource {
     for (const [name, wanted] of this.list.configured) {
       const { partitions } = this.#find(this.list.kafkaNameOf(name));
       if (partitions === wanted) continue;
-      this.#host.warn(
+      this.#host.problems.raise(
+        "kafka-partitions-differ",
+        name,
         `--kafka-partitions has ${name}=${wanted}, but this port first served the topic with ${partitions}, and that number stays. Use a new topic for another number`,
       );
     }
@@ -209,7 +211,7 @@ export class ServedTopics implements TopicSource {
   }
 
   async #announceDeletions(): Promise<void> {
-    const { events, self, warn } = this.#host;
+    const { events, self, problems } = this.#host;
     const locals = events.localTopics.all;
     const gone = [...this.#locals.values()].filter((local) => locals.get(local.label) !== local);
     this.#locals = locals;
@@ -218,11 +220,10 @@ export class ServedTopics implements TopicSource {
     const ruled = (events.host.access.rulesOf(self.mesh)?.rules ?? []).flatMap((rule) =>
       rule.isDeleted ? rule.topic : [],
     );
-    for (const topic of [...ruled, ...gone.map(({ name }) => name)]) this.#watch.forget(topic);
     const ofMesh = ruled.flatMap((topic) => [topic, this.list.kafkaNameOf(topic)]).filter((name) => !locals.has(name));
     const names = [...new Set([...gone.map(({ label }) => label), ...ofMesh])];
     const calls = names.flatMap((name) => [...this.#listeners].map(async (listener) => listener(name)));
-    await Promise.all(calls.map((called) => called.catch(warn)));
+    await Promise.all(calls.map((called) => called.catch(problems.unexpected)));
   }
 
   sizes(): Readonly<Record<string, number>> {

@@ -51,15 +51,20 @@ export class TopicList {
 
   /** Call this before the port serves clients. */
   async findUnlisted(): Promise<void> {
-    const { events, warn } = this.#host;
+    const { events, problems } = this.#host;
     const stored = await events.storedTopics().catch((): string[] => []);
     this.#unlisted = stored
       .flatMap((name) => (isLocalTopic(name) ? events.topic(name) : []))
       .filter(({ kind, isKept }) => kind === "ordinary" && !isKept)
       .flatMap(({ key, name }) => (events.removals.refusalOf(key) === undefined ? name : []));
-    for (const topic of this.#unlisted)
-      warn(
+    const isLost = (topic: string) =>
+      ![...events.localTopics.all.keys()].some((name) => topic === localTopicOf(name, topic.slice(-8)));
+    for (const topic of this.#unlisted.filter(isLost))
+      problems.raise(
+        "kafka-topic-unlisted",
+        topic,
         `local-topics.json lacks ${topic}, so Kafka's clients cannot use its records. Restore that file from a backup, or let the clients create the topic again`,
+        { lasts: () => isLost(topic) },
       );
   }
 

@@ -13,6 +13,7 @@ import type { Shares } from "@meshwork/base";
 import type { Events, HostClock, Randomness } from "@meshwork/events";
 import { VERSION } from "@meshwork/node";
 import { retainedTopicOf, sessionsTopicOf } from "@meshwork/protocol";
+import type { HubProblems } from "../hub-problems.js";
 import type { HubLimits } from "../limits.js";
 import { isReserved, SystemTopics, type SystemTopicsOptions } from "../retained/system-topics.js";
 import { userOf } from "../sessions/client-id.js";
@@ -30,6 +31,9 @@ import { SharedBacklog } from "./shared-backlog.js";
 import { SharedSubscriptions } from "./shared-subscriptions.js";
 import { UnusedGroups } from "./unused-groups.js";
 
+/** A read that fails is repeated every second. If none has failed for this long, the reads work again. */
+const READS_AGAIN_MS = 10_000;
+
 export interface BrokerOptions extends Pick<SystemTopicsOptions, "name" | "directory"> {
   readonly events: Pick<Events, "groups" | "removals" | "retentionClock" | "shares" | "topic">;
   readonly clock: HostClock;
@@ -42,9 +46,7 @@ export interface BrokerOptions extends Pick<SystemTopicsOptions, "name" | "direc
   readonly limits: HubLimits;
   /** Whether this client may publish to the topic now. `user` is empty for programs without a user name. */
   readonly mayPublish: (user: string, topic: string, clientId: string) => boolean;
-  readonly warn: (error: unknown) => void;
-  /** Tells the operator something that is not an error. */
-  readonly tell: (text: string) => void;
+  readonly problems: HubProblems;
 }
 
 export class Broker {
@@ -52,6 +54,7 @@ export class Broker {
   readonly random: Randomness;
   readonly limits: HubLimits;
   readonly shares: Shares;
+  readonly problems: HubProblems;
   readonly store: SessionStore;
   readonly dispatcher: Dispatcher;
   readonly intake: MessageIntake;
@@ -76,7 +79,8 @@ export class Broker {
   readonly #startedAtMs: number;
 
   private constructor(options: BrokerOptions) {
-    const { events, clock, self, limits, expire, warn: onError } = options;
+    const { events, clock, self, limits, expire, problems } = options;
+    const onError = (error: unknown) => this.#onReadFailed(error);
     const { groups, removals, shares } = events;
     shares.configure("mqttSharedSubscriptions", { total: limits.sharedSubscriptions });
     shares.configure("mqttSessions", { perUser: limits.sessions });
@@ -86,11 +90,14 @@ export class Broker {
     const sessionsTopic = events.topic(sessionsTopicOf(topic.name));
     const timeFor = (setAtMs: number) => events.retentionClock.timeFor(setAtMs);
     const trustedMs = () => events.retentionClock.now().wallMs;
-    const store = new SessionStore({ clock, self, onError, timeFor, trustedMs, topic: sessionsTopic }, shares);
+    const store = new SessionStore(
+      { clock, self, onError, problems, timeFor, trustedMs, topic: sessionsTopic },
+      shares,
+    );
     const history = new History({ ...options, topic, store });
     const isDeleted = () => removals.refusalOf(topic.key) !== undefined;
     const dispatcher = new Dispatcher({
-      ...{ topic, clock, self, limits, shares, isDeleted, onError },
+      ...{ topic, clock, self, limits, shares, isDeleted, onError, problems },
       retainedTopic: events.topic(retainedTopicOf(topic.name)),
       lifetimes: new Lifetimes(clock, expire),
       history,
@@ -117,6 +124,7 @@ export class Broker {
     this.random = options.random;
     this.limits = limits;
     this.shares = shares;
+    this.problems = problems;
     this.store = store;
     this.#history = history;
     this.dispatcher = dispatcher;
@@ -135,7 +143,7 @@ export class Broker {
       onError: store.warn,
     });
     this.received = new ReceivedMessages({
-      ...{ topic, store, clock, signal: dispatcher.signal, tell: options.tell },
+      ...{ topic, store, clock, signal: dispatcher.signal, problems },
       sessions: this.sessions.connected,
     });
     this.unusedGroups = new UnusedGroups({ ...options, reachesAllHubs, backlog });
@@ -227,8 +235,16 @@ export class Broker {
     };
   }
 
+  #onReadFailed(error: unknown): void {
+    const { clock, problems, topic } = this.#options;
+    const untilMs = clock.nowMs() + READS_AGAIN_MS;
+    // The errors of the disk and of the mesh have a code.
+    if ((error as NodeJS.ErrnoException).code === undefined) problems.unexpected(error);
+    else problems.raise("mqtt-cannot-read", topic, error, { lasts: () => clock.nowMs() < untilMs });
+  }
+
   #publishWill({ clientId, will, heardAtMs }: LastWill, done: () => void): void {
-    const { warn, mayPublish } = this.#options;
+    const { problems, mayPublish } = this.#options;
     const { willDelayInterval: _, ...properties } = will.properties;
     const message = { ...will, packetId: undefined, properties };
     const user = userOf(clientId);
@@ -241,7 +257,7 @@ export class Broker {
       try {
         this.intake.publish(clientId, { ...message, qos }, { heardAtMs, onDone });
       } catch (error) {
-        warn(error);
+        problems.unexpected(error);
         done();
       }
     };
@@ -259,7 +275,7 @@ export class Broker {
     this.shared.close();
     this.unusedGroups.close();
     this.#history.close();
-    await finishWrites([intake, writes, store], this.#options.tell);
+    await finishWrites([intake, writes, store], this.problems);
     intake.close();
     await Promise.all([dispatcher.close(), this.system.close(), store.close()]);
   }

@@ -1,25 +1,25 @@
 /**
  * Warns the operator when publishing devices are blocked because no other hub confirms their messages
- * (`--mqtt-copies`). It also reports when confirmations resume.
+ * (`--mqtt-copies`).
  *
  * `Broker` owns this object and calls `close`.
  */
 import { every } from "@meshwork/base";
 import type { HostClock } from "@meshwork/events";
+import type { HubProblems } from "../hub-problems.js";
 
 const PATIENCE_MS = 10_000;
 
 export class CopyWatch {
   readonly #clock: HostClock;
-  readonly #tell: (text: string) => void;
+  readonly #problems: HubProblems;
   #waiting = 0;
   #hasProgress = false;
-  #hasTold = false;
   #stopLooking: (() => void) | undefined;
 
-  constructor(clock: HostClock, tell: (text: string) => void) {
+  constructor(clock: HostClock, problems: HubProblems) {
     this.#clock = clock;
-    this.#tell = tell;
+    this.#problems = problems;
   }
 
   /** Call this when this hub has stored a message and begins to wait for other hubs to confirm it. */
@@ -33,16 +33,20 @@ export class CopyWatch {
     this.#waiting--;
     if (!isCopied) return;
     this.#hasProgress = true;
-    if (this.#hasTold) this.#tell("other hubs confirm messages again");
-    this.#hasTold = false;
+    this.#problems.clear("mqtt-copies-missing", "");
   }
 
   #look(): void {
-    if (this.#waiting === 0) this.close();
-    else if (!this.#hasProgress && !this.#hasTold) {
-      this.#hasTold = true;
+    if (this.#waiting === 0) {
+      this.#problems.clear("mqtt-copies-missing", "");
+      this.close();
+    } else if (!this.#hasProgress) {
       const messages = this.#waiting === 1 ? "1 message waits" : `${this.#waiting} messages wait`;
-      this.#tell(`${messages} for a copy, so devices get no answer: no other hub confirms messages (--mqtt-copies)`);
+      this.#problems.raise(
+        "mqtt-copies-missing",
+        "",
+        `${messages} for a copy, so devices get no answer: no other hub confirms messages (--mqtt-copies)`,
+      );
     }
     this.#hasProgress = false;
   }

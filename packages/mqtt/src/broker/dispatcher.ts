@@ -13,6 +13,7 @@ import { MeshError, type Shares, sleep } from "@meshwork/base";
 import { type HostClock, isExpired, Queue, type ReadEvent, type Topic } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
 import { writerOfId } from "@meshwork/protocol";
+import type { HubProblems } from "../hub-problems.js";
 import type { HubLimits } from "../limits.js";
 import { RetainedMessages, retainedValue } from "../retained/retained-messages.js";
 import { addEvent, type Delivery, deliveryOf } from "../sessions/delivery.js";
@@ -51,6 +52,7 @@ export interface DispatcherOptions {
   /** Whether a rule has deleted the topic. */
   readonly isDeleted: () => boolean;
   readonly onError: (error: unknown) => void;
+  readonly problems: HubProblems;
 }
 
 export class Dispatcher {

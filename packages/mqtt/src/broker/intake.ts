@@ -16,6 +16,7 @@ import { invariant } from "@meshwork/base";
 import { type HostClock, Queue, type Topic } from "@meshwork/events";
 import type { Appended } from "@meshwork/log";
 import { decodeEvent, encodeEvent, headersForHub } from "@meshwork/protocol";
+import type { HubProblems } from "../hub-problems.js";
 import type { HubLimits } from "../limits.js";
 import type { Publish } from "../packets/packet.js";
 import { retainedValue } from "../retained/retained-messages.js";
@@ -55,7 +56,7 @@ export interface MessageIntakeOptions {
   readonly copies: number;
   readonly limits: HubLimits;
   readonly dispatcher: Dispatcher;
-  readonly tell: (text: string) => void;
+  readonly problems: HubProblems;
   /** Called when a write succeeds after the previous write has failed. */
   readonly onRecovered: () => void;
 }
@@ -106,7 +107,7 @@ export class MessageIntake {
   constructor(options: MessageIntakeOptions) {
     this.#options = options;
     this.#batches = new WriteBatches(options.clock, options.limits.batchMs);
-    this.#copies = new CopyWatch(options.clock, options.tell);
+    this.#copies = new CopyWatch(options.clock, options.problems);
   }
 
   get needsCopies(): boolean {
@@ -221,12 +222,16 @@ export class MessageIntake {
   }
 
   #written(error: unknown): void {
-    const { dispatcher, tell, onRecovered } = this.#options;
+    const { dispatcher, problems, onRecovered } = this.#options;
     invariant(this.#writing > 0, "the write of an MQTT message ends only once");
     const hasRecovered = error === undefined && this.#isFailing;
-    if (hasRecovered) tell("messages are stored again");
-    if (error !== undefined && !this.#isFailing)
-      tell(`messages cannot be stored, so only QoS 0 reaches the clients of this hub: ${(error as Error).message}`);
+    if (hasRecovered) problems.clear("mqtt-cannot-store", "messages");
+    if (error !== undefined)
+      problems.raise(
+        "mqtt-cannot-store",
+        "messages",
+        `messages cannot be stored, so only QoS 0 reaches the clients of this hub: ${(error as Error).message}`,
+      );
     this.#isFailing = error !== undefined;
     if (hasRecovered) onRecovered();
     if (++this.#writes % WRITE_RETAINED_EVERY === 0) dispatcher.retained.writes.hurry();

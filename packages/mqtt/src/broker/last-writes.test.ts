@@ -164,6 +164,8 @@ test("one warning counts all that a full disk has refused at the stop, and the h
   hubs.mesh.machine(hub.node.name).drive.setFull(true);
   for (const [n, client] of clients.entries()) client.publish(`lamp/${n}`, "on", { qos: 0, retain: true });
   await sleep(100);
-  expect(await stop(hub)).toBe("the hub stops, and could not store 1 will, 2 retained messages, 2 sessions");
+  expect(await stop(hub)).toBe(
+    "MQTT clients of hub0: the hub stops, and could not store 1 will, 2 retained messages, 2 sessions",
+  );
   await hubs.start({}, hub.node.name);
 });

@@ -9,6 +9,7 @@ import { crc32 } from "node:zlib";
 import { setNewest, sleep } from "@meshwork/base";
 import type { HostClock, Topic } from "@meshwork/events";
 import { decodeEvent, headersForHub, LARGE_KEY } from "@meshwork/protocol";
+import type { HubProblems } from "../hub-problems.js";
 import type { ReceivedMessage, Session } from "../sessions/session.js";
 import type { SessionStore } from "../sessions/session-store.js";
 import { senderOf } from "../topics/message.js";
@@ -40,7 +41,7 @@ export interface ReceivedMessagesOptions {
   readonly store: SessionStore;
   readonly clock: HostClock;
   readonly signal: AbortSignal;
-  readonly tell: (text: string) => void;
+  readonly problems: HubProblems;
   /** The sessions of the connected clients. */
   readonly sessions: ReadonlySet<Session>;
 }
@@ -53,7 +54,6 @@ export class ReceivedMessages {
    */
   readonly #storing = new Map<string, Map<number, ReceivedMessage>>();
   #own: Promise<Search> | undefined;
-  #hasWarned = false;
 
   constructor(options: ReceivedMessagesOptions) {
     this.#options = options;
@@ -127,10 +127,13 @@ export class ReceivedMessages {
     for (const [packetId, { n, checksum }] of found.get(clientId) ?? [])
       if (n > releasedN && !received.has(packetId)) received.set(packetId, { n, checksum, isRecalled: true });
     session.mustRecall = false;
-    if (absentN <= releasedN || this.#hasWarned) return;
-    this.#hasWarned = true;
-    const { topic, tell } = this.#options;
-    tell(`this disk lacks recent events of ${topic.key}, so a resent message with QoS 2 may be stored twice`);
+    if (absentN <= releasedN) return;
+    const { topic, problems } = this.#options;
+    problems.raise(
+      "mqtt-may-store-twice",
+      topic.name,
+      `this disk lacks recent events of ${topic.key}, so a resent message with QoS 2 may be stored twice`,
+    );
   }
 
   /** Searches the hub's latest events. If the disk lacks events that may be back soon, the search waits for them. */

@@ -5,15 +5,15 @@
  * The SUBACK must not wait for other hubs, so the first decision uses only the sessions on the local disk. Before the
  * hub skips a message, it asks the other hubs for their sessions, and it warns whenever it does skip.
  *
- * `Broker` owns this object. It remembers only its recent warnings.
+ * `Broker` owns this object.
  */
-import { RepeatLimit, type Share } from "@meshwork/base";
+import type { Share } from "@meshwork/base";
 import type { Events, HostClock } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
+import type { HubProblems } from "../hub-problems.js";
 import { groupOf, sharedFilters } from "./shared-groups.js";
 
 const ANSWER_MS = 2_000;
-const WARN_AGAIN_MS = 60_000;
 
 export interface SharedBacklogOptions {
   readonly events: Pick<Events, "retentionClock" | "topic">;
@@ -28,7 +28,7 @@ export interface SharedBacklogOptions {
   readonly flush: () => Promise<unknown>;
   /** Whether this hub reaches all hubs that it knows. */
   readonly reachesAllHubs: () => boolean;
-  readonly tell: (text: string) => void;
+  readonly problems: HubProblems;
 }
 
 export interface Beginning {
@@ -40,7 +40,6 @@ export interface Beginning {
 
 export class SharedBacklog {
   readonly #options: SharedBacklogOptions;
-  readonly #warnings = new RepeatLimit(WARN_AGAIN_MS);
 
   constructor(options: SharedBacklogOptions) {
     this.#options = options;
@@ -80,7 +79,13 @@ export class SharedBacklog {
     const doubt = hasAskedAll
       ? "That is normal. But if another hub has not reached this hub yet, its sessions may miss these messages"
       : "Another hub is not reachable, and its sessions may miss these messages";
-    this.#warn(`${what}, because no known session has waited for them. ${doubt}`);
+    const kind = hasAskedAll ? "mqtt-backlog-skipped" : "mqtt-skipped-while-apart";
+    this.#options.problems.raise(
+      kind,
+      this.#options.topic,
+      `${what}, because no known session has waited for them. ${doubt}`,
+      { isNews: true },
+    );
   }
 
   /**
@@ -88,15 +93,12 @@ export class SharedBacklog {
    * the group nor the session can then begin the group at a later position.
    */
   warnOfLateStart(filter: string): void {
-    this.#warn(
+    this.#options.problems.raise(
+      "mqtt-backlog-skipped",
+      filter,
       `no hub has stored the start of the new subscription ${JSON.stringify(filter)} yet. If a site that is cut off ` +
         "makes the same subscription first, the messages until then may be skipped",
     );
-  }
-
-  #warn(text: string): void {
-    const { clock, tell } = this.#options;
-    if (this.#warnings.allows(text, clock.nowMs())) tell(text);
   }
 
   async #elsewhere(filter: string, query: Parameters<typeof sharedFilters>[2]) {

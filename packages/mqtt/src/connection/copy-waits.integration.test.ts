@@ -7,6 +7,7 @@ import { runInNewContext } from "node:vm";
 import { startNode } from "@meshwork/node";
 import { runtimeOf } from "@meshwork/node/parts";
 import { expect, onTestFinished, test } from "vitest";
+import { hubProblems } from "../hub-problems.js";
 import { keptTopics, TestHub } from "../testing/test-hub.js";
 
 setFlagsFromString("--expose-gc");
@@ -15,7 +16,11 @@ test("a message that waits for its copy keeps no payload in memory", async () =>
   const dataDir = mkdtempSync(join(tmpdir(), "meshwork-mqtt-"));
   const node = await startNode({ mesh: "home", type: "hub", dataDir, sharedProcess: true, keep: keptTopics() });
   const { events, directory, clock, random } = runtimeOf(node).host;
-  const hub = new TestHub(node, { events, directory, clock, random }, clock);
+  const hub = new TestHub(
+    node,
+    { events, directory, clock, random, problems: hubProblems(events.host.problems, node.name) },
+    clock,
+  );
   onTestFinished(async () => {
     await hub.broker.end();
     await node.close();

@@ -8,7 +8,6 @@ import { encodePacket } from "../packets/encode.js";
 import { type Connect, type Packet, Reason } from "../packets/packet.js";
 import { VirtualHubs } from "../testing/virtual-hubs.js";
 import { Logins } from "./logins.js";
-import { RefusalLog } from "./refusal-log.js";
 import { Server } from "./server.js";
 
 const hubs = new VirtualHubs();
@@ -27,10 +26,10 @@ const BACKLOG: Packet[] = Array(50).fill({ type: "publish", ...MESSAGE });
 async function start() {
   const hub = await hubs.start();
   const lines: string[] = [];
-  const log = (line: string) => lines.push(line);
+  hub.node.onLogged(({ text }) => lines.push(text));
   const clients = { named: () => ({ password: "scrypt:00:00" }), withToken: () => undefined };
   const logins = new Logins(clients as unknown as KnownClients, false);
-  const server = new Server({ broker: hub.broker, logins, refusals: new RefusalLog(hub.broker.clock, log, log) });
+  const server = new Server({ broker: hub.broker, logins });
   const diskQueue = hub.broker.shares.open(clientUser("")).count("diskQueue", 2 ** 30);
   closeServer = () => {
     diskQueue.release();

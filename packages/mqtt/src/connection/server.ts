@@ -6,8 +6,7 @@
  * accept them.
  */
 
-import { addressUser, every, setNewest } from "@meshwork/base";
-import { withoutTokens } from "@meshwork/clients";
+import { addressUser, every, setNewest, withoutTokens } from "@meshwork/base";
 import { clientOfAddress } from "@meshwork/node/parts";
 import type { MqttFigures } from "@meshwork/protocol";
 import type { Broker } from "../broker/broker.js";
@@ -18,7 +17,7 @@ import { type ClientThatLeft, type ConnectedClient, clientThatLeft, countedFigur
 import { Connection } from "./connection.js";
 import type { Logins } from "./logins.js";
 import { shown } from "./peer.js";
-import type { RefusalLog } from "./refusal-log.js";
+import { logRefusal } from "./refusal-log.js";
 
 const CHECK_MS = 1_000;
 /** If the periodic check runs this much too late, the hub was stalled and could not read from its clients. */
@@ -34,7 +33,6 @@ const MAX_LEFT = 100;
 export interface ServerOptions {
   readonly broker: Broker;
   readonly logins: Pick<Logins, "size" | "prepare" | "accessOf">;
-  readonly refusals: RefusalLog;
 }
 
 interface Known {
@@ -62,9 +60,9 @@ export class Server {
   }
 
   sizes(): Record<string, number> {
-    const { logins, refusals } = this.#options;
+    const { logins } = this.#options;
     const mqttClients = this.#byClient.size;
-    return { mqttClients, mqttClientsLeft: this.#left.size, mqttPasswords: logins.size, mqttRefusals: refusals.size };
+    return { mqttClients, mqttClientsLeft: this.#left.size, mqttPasswords: logins.size };
   }
 
   /** The statistics about MQTT clients that the console shows. */
@@ -76,7 +74,7 @@ export class Server {
   }
 
   accept(incoming: Incoming): void {
-    const { broker, logins, refusals } = this.#options;
+    const { broker, logins } = this.#options;
     const { stream, address, framing } = incoming;
     let clientId: string | undefined;
     let isNamed = true;
@@ -112,7 +110,7 @@ export class Server {
         this.#byClient.set(id, connection);
         this.#left.delete(id);
       },
-      onFault: (fault, about) => refusals.add(`MQTT client ${shown(who)} at ${address}`, fault, about),
+      onFault: (fault, about) => logRefusal(broker.problems, `MQTT client ${shown(who)} at ${address}`, fault, about),
       onEnd: () => this.#ended(known, clientId, isNamed),
       newClientId: () => {
         isNamed = false;

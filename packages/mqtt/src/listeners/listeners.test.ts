@@ -8,12 +8,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { connect as connectTls } from "node:tls";
+import { Problems } from "@meshwork/base";
 import { addClient, listClients, serveClients } from "@meshwork/clients";
 import { type MeshNode, startNode } from "@meshwork/node";
 import { runtimeOf, settingsOf } from "@meshwork/node/parts";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { WebSocket } from "ws";
+import { hubProblems } from "../hub-problems.js";
 import { mqttSettings } from "../options.js";
+import { TestClock } from "../testing/test-clock.js";
 import type { Incoming } from "./incoming.js";
 import { type Listeners, openListeners } from "./listeners.js";
 
@@ -33,7 +36,7 @@ const echo = {
     incoming.stream.on("data", (chunk) => incoming.stream.write(chunk));
   },
   onRefused: (_: string, fault: unknown) => void refusals.push(fault),
-  onError: (error: unknown) => void errors.push(error),
+  problems: hubProblems(new Problems(new TestClock(), ({ text }) => errors.push(text)), "hub"),
 };
 
 beforeAll(async () => {
@@ -162,7 +165,7 @@ test("a stranger may send little before it has logged in", async () => {
 test("a renewed certificate is used without a restart", async () => {
   const files = { mqttCertificate: join(dataDir, "chain.pem"), mqttKey: join(dataDir, "key.pem") };
   const renew = (name: string) => {
-    const out = ["-keyout", files.mqttKey, "-out", files.mqttCertificate, "-days", "2", "-subj", `/CN=${name}`];
+    const out = ["-keyout", files.mqttKey, "-out", files.mqttCertificate, "-days", "30", "-subj", `/CN=${name}`];
     execFileSync("openssl", ["req", "-x509", "-newkey", "rsa:2048", "-nodes", ...out], { stdio: "ignore" });
   };
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });

@@ -3,6 +3,7 @@
 import { isLoopback } from "@meshwork/base";
 import { type OnRefused, Places, TcpListener } from "@meshwork/clients";
 import type { RealHost } from "@meshwork/node/parts";
+import type { HubProblems } from "../hub-problems.js";
 import { LimitError } from "../limits.js";
 import type { MqttSettings } from "../options.js";
 import { Reason } from "../packets/packet.js";
@@ -21,8 +22,7 @@ export interface ListenersOptions {
   readonly onIncoming: (incoming: Incoming) => void;
   /** Called when a connection is closed before its login. */
   readonly onRefused: OnRefused;
-  /** Called with errors that do not stop the listeners, such as a renewed certificate that cannot be read. */
-  readonly onError: (error: unknown) => void;
+  readonly problems: HubProblems;
 }
 
 /**
@@ -32,7 +32,7 @@ export interface ListenersOptions {
 export async function openListeners(
   host: RealHost,
   settings: MqttSettings,
-  { onIncoming, onRefused, onError }: ListenersOptions,
+  { onIncoming, onRefused, problems }: ListenersOptions,
 ): Promise<Listeners> {
   const places = new Places(host.events.shares, {
     pool: "mqttConnections",
@@ -41,7 +41,7 @@ export async function openListeners(
     onRefused,
   });
   const tcp = new TcpListener({
-    ...{ ...settings, setting: "mqtt", places, onRefused, onError },
+    ...{ ...settings, setting: "mqtt", places, onRefused, problems },
     onAccepted: (stream, { trust }) => {
       const { remoteAddress: address = "" } = stream;
       onIncoming({ stream, address, isLocal: isLoopback(address), isOpenTo: () => true, trust });

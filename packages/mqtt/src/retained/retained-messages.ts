@@ -10,6 +10,7 @@
 
 import { clientUser, type Hold, type Shares, type User } from "@meshwork/base";
 import { isKeyFilter, isLaterChange, MAX_TIME_MS, writerOfId } from "@meshwork/protocol";
+import type { HubProblems } from "../hub-problems.js";
 import { type HubLimits, LimitError, noRoom } from "../limits.js";
 import { topicMatcher } from "../packets/filters.js";
 import { Reason } from "../packets/packet.js";
@@ -27,6 +28,7 @@ const EMPTY = new Uint8Array(0);
 
 export interface RetainedOptions extends Pick<StoredValuesOptions, "topic" | "clock" | "self" | "onError"> {
   readonly lifetimes: Lifetimes;
+  readonly problems: HubProblems;
   readonly shares: Shares;
   readonly limits: Pick<HubLimits, "retainedMessages" | "retainedBytes">;
   /** Whether the hub would not deliver an event that this node has written at this time (`History`). */
@@ -87,7 +89,7 @@ export class RetainedMessages {
       onKey: (topic, isPresent) => (isPresent ? this.#index.add(topic) : this.#index.remove(topic)),
       onChange: (topic, value, writtenMs) => this.#valueArrived(topic, value, writtenMs),
     });
-    this.writes = new ValueWrites(clock, this.#values, options.onError);
+    this.writes = new ValueWrites(clock, this.#values, options.problems);
     this.early = new EarlyValues(clock, options.pull, (topic, value) => this.#announce(topic, value));
   }
 

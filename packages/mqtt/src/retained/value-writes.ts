@@ -6,6 +6,7 @@
  * unwritten change for each MQTT topic.
  */
 import type { HostClock } from "@meshwork/events";
+import type { HubProblems } from "../hub-problems.js";
 import type { StoredValues, Value } from "../topics/stored-values.js";
 
 /** A retained message with QoS 0 is written only after this delay, so that further changes can share the write. */
@@ -16,17 +17,17 @@ const RETRY_MS = 3_000;
 export class ValueWrites {
   readonly #clock: HostClock;
   readonly #values: Pick<StoredValues, "write" | "written">;
-  readonly #onError: (error: unknown) => void;
+  readonly #problems: HubProblems;
   #unwritten = new Map<string, Value>();
   #cancelTimer: (() => void) | undefined;
   #isDue = false;
   #isFailing = false;
   #isStopping = false;
 
-  constructor(clock: HostClock, values: Pick<StoredValues, "write" | "written">, onError: (error: unknown) => void) {
+  constructor(clock: HostClock, values: Pick<StoredValues, "write" | "written">, problems: HubProblems) {
     this.#clock = clock;
     this.#values = values;
-    this.#onError = onError;
+    this.#problems = problems;
   }
 
   get size(): number {
@@ -69,7 +70,7 @@ export class ValueWrites {
     for (const [topic, value] of changes)
       this.#values.write(topic, value, (error) => {
         if (error !== undefined && !this.#isFailing) {
-          this.#onError(error);
+          this.#problems.raise("mqtt-cannot-store", "retained messages", error, { lasts: () => this.#isFailing });
           // A change that came during this write has begun the long delay, for which the retry must not wait.
           this.#stopTimer();
         }

@@ -13,12 +13,13 @@
  * Before that pull, nothing but the clocks can tell the two kinds apart. So the hub warns if it skips a message to which
  * a client has already subscribed.
  *
- * `Broker` owns this object and calls `close`. It holds one position and two sets of at most `MAX_MET` node ids.
+ * `Broker` owns this object and calls `close`. It holds one position and a set of at most `MAX_MET` node ids.
  */
 import type { HostClock, ReadEvent, Topic } from "@meshwork/events";
 import { Incarnations, Position, positionFromText, positionToText, writerOf } from "@meshwork/log";
 import type { NodeDirectory } from "@meshwork/node";
 import { keepsTopic } from "@meshwork/protocol";
+import type { HubProblems } from "../hub-problems.js";
 import { isPosition } from "./session-record.js";
 import type { SessionStore } from "./session-store.js";
 
@@ -46,7 +47,7 @@ export interface HistoryOptions {
   readonly store: Pick<SessionStore, "readNote" | "writeNote" | "isOfThisDisk" | "count">;
   readonly self: string;
   readonly directory: Pick<NodeDirectory, "entries" | "onChange">;
-  readonly tell: (text: string) => void;
+  readonly problems: HubProblems;
 }
 
 export class History {
@@ -61,8 +62,6 @@ export class History {
   #stored = new Position();
   #isRestored = false;
   #met = new Set<string>();
-  /** The nodes whose skipped messages have caused a warning. */
-  readonly #told = new Set<string>();
   #isPulling = false;
   #stopListening = () => {};
   #cancelRetry = () => {};
@@ -191,11 +190,12 @@ export class History {
 
   /** Call this if the event is history, and a client has subscribed to its MQTT topic. Warns once for each node. */
   warnOfSkipping({ from, time }: ReadEvent): void {
-    const { self, tell } = this.#options;
-    if (from.id === self || this.#told.has(from.id) || this.#told.size >= MAX_MET) return;
-    this.#told.add(from.id);
+    const { self, problems } = this.#options;
+    if (from.id === self) return;
     const seconds = Math.round((this.#begunMs + CLOCKS_MS - time) / 1_000);
-    tell(
+    problems.raise(
+      "mqtt-history-skipped",
+      from.id,
       `subscribers do not get the messages that ${from.name ?? from.id} published before this hub's first start. ` +
         `The first of them is dated ${seconds} s before that start. If it is newer, check the clocks of both machines`,
     );

@@ -7,6 +7,7 @@
 
 import { clientUser, type MeshError, type Share, type Shares, type User } from "@meshwork/base";
 import { type Position, positionToText } from "@meshwork/log";
+import type { HubProblems } from "../hub-problems.js";
 import { LimitError, noRoom } from "../limits.js";
 import { Reason, type Will } from "../packets/packet.js";
 import { StoredValues, type StoredValuesOptions, type Value } from "../topics/stored-values.js";
@@ -61,6 +62,7 @@ interface Saving {
 }
 
 interface SessionStoreOptions extends Omit<StoredValuesOptions, "timeFor"> {
+  readonly problems: HubProblems;
   /** Returns the present time, to be compared with a deadline that was set at `setAtMs`. */
   readonly timeFor: (setAtMs: number) => number;
   /** Returns the time that the node has counted itself, which does not go back with the machine's clock. */
@@ -330,13 +332,14 @@ export class SessionStore {
     this.#values.set(key, { body, expiresAtMs }, (error) => {
       if (error !== undefined) saving.hasFailed = true;
       else if (this.#saving.get(key) === saving) this.#setSaving(key, undefined);
+      if (error === undefined) this.warn();
       done(error);
     });
   }
 
   /** Retries the writes that have failed, for example on a full disk. */
   retry(): void {
-    for (const [key, saving] of this.#saving) if (saving.hasFailed) this.#write(key, saving, () => {});
+    for (const [key, saving] of this.#saving) if (saving.hasFailed) this.#write(key, saving, this.warn);
   }
 
   flush(): Promise<void> {
@@ -373,8 +376,11 @@ export class SessionStore {
     return `${this.#options.self}/${name}`;
   }
 
+  /** Takes the outcome of a write. A failure raises a problem, and a success ends it. */
   readonly warn = (error?: unknown): void => {
-    if (error !== undefined && (error as MeshError).code !== "MESH_E_CLOSED") this.#options.onError(error);
+    const { problems } = this.#options;
+    if (error === undefined) problems.clear("mqtt-cannot-store", "sessions");
+    else if ((error as MeshError).code !== "MESH_E_CLOSED") problems.raise("mqtt-cannot-store", "sessions", error);
   };
 
   close(): Promise<void> {

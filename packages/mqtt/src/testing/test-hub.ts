@@ -18,7 +18,7 @@ const EVERYTHING: Access = { user: "", rights: () => EVERYTHING, mayPublish: () 
 export type BrokerSettings = Partial<Pick<BrokerOptions, "copies" | "expire" | "mayPublish">> & {
   readonly limits?: Partial<HubLimits>;
 };
-type Host = Pick<BrokerOptions, "events" | "directory" | "clock" | "random">;
+type Host = Pick<BrokerOptions, "events" | "directory" | "clock" | "random" | "problems">;
 
 /** Returns the option `keep` of a hub. `limits` applies to the topic of the MQTT messages. */
 export const keptTopics = (limits: KeepLimits = { days: 30 }): Record<string, KeepLimits> => ({
@@ -57,8 +57,6 @@ export class TestHub<Node extends { readonly id: string; readonly name: string }
       copies,
       expire,
       mayPublish,
-      warn: (error) => this.warnings.push(error),
-      tell: (text) => this.warnings.push(text),
     });
   }
 

@@ -3,6 +3,7 @@
  * seeds. Time passes by itself from the first `start` until `close`, which the test file must call after each test.
  */
 import { type MachineOptions, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
+import { hubProblems } from "../hub-problems.js";
 import { type BrokerSettings, keptTopics, TestHub } from "./test-hub.js";
 
 /** Time stops after this long, so that a test that hangs does not keep a processor busy. */
@@ -33,7 +34,15 @@ export class VirtualHubs {
     const node = mesh.start(name);
     this.#time ??= this.#runTime();
     const { clock, random } = node.host;
-    const hub = new TestHub(node, { events: node.events, directory: node.members, clock, random }, mesh.clock);
+    const problems = hubProblems(node.host.problems, name);
+    const hub = new TestHub(
+      node,
+      { events: node.events, directory: node.members, clock, random, problems },
+      mesh.clock,
+    );
+    node.onLogged(({ kind, text, hasEnded }) => {
+      if (kind.warningName && !hasEnded) hub.warnings.push(text);
+    });
     await hub.startBroker(settings);
     this.#open.add(hub);
     return hub;

@@ -12,9 +12,7 @@ export function createPartHost(node: MeshNode, events: Events, print?: (text: st
   const { clock, random, diskAt, members, problems } = events.host;
   const report = (notice: PartNotice): void => {
     const { kind, message } = notice;
-    if (kind === "warning")
-      process.emitWarning(message, { type: "MeshworkWarning", ...(notice.detail && { detail: notice.detail }) });
-    else if (kind === "log") log(notice.level, name, () => message);
+    if (kind === "log") log(notice.level, name, () => message);
     else showStatus({ name: () => name, print }, notice.level, message);
   };
   return {

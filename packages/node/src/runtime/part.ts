@@ -25,6 +25,8 @@ export interface PartNeeds {
   readonly keep?: Readonly<Record<string, KeepLimits>>;
   /** The TCP ports on which the part will listen. */
   readonly ports?: readonly PartPort[];
+  /** Describes a problem with which the part would start, such as an expired certificate. */
+  readonly warning?: string | undefined;
 }
 
 export interface PartPort {
@@ -48,11 +50,15 @@ export interface PartHost extends Pick<EventsHost, "clock" | "random" | "diskAt"
  */
 export interface RealHost extends PartHost, Pick<MeshNode, "dataDir" | "directory" | "request" | "handle" | "topic"> {}
 
-export type PartNotice =
-  /** The operator has to act on this notice, so it becomes a warning of the process. */
-  | { readonly kind: "warning"; readonly message: string; readonly detail?: string | undefined }
-  /** This notice goes to the node's log. If nobody reads the log, `mesh node` prints a `status`, but not a `log`. */
-  | { readonly kind: "log" | "status"; readonly level: LogLevel; readonly message: string };
+/**
+ * A line for the node's log that reports no problem. If nobody reads the log, `mesh node` prints a `status`, but not a
+ * `log`.
+ */
+export interface PartNotice {
+  readonly kind: "log" | "status";
+  readonly level: LogLevel;
+  readonly message: string;
+}
 
 /** A part that runs. When its node closes, the node calls `drain`, `close`, `flush` and `release` in this order. */
 export interface AttachedPart {

@@ -11,6 +11,7 @@ import {
   type Exchange,
   HttpService,
   isInternal,
+  PortProblems,
   parseQuery,
   Router,
 } from "@meshwork/clients/service";
@@ -163,7 +164,11 @@ export class HttpPort {
     this.#world = world;
     this.#random = random;
     this.#node = node;
-    this.#service = new HttpService(host, { has: () => true, now: () => CLIENT }, (what) => world.log(what));
+    this.#service = new HttpService(
+      host,
+      { has: () => true, now: () => CLIENT },
+      new PortProblems(host.problems, `clients of ${node.name}`, {}),
+    );
     this.#router = new Router(this.#service.routes);
     node.attach({ drain: (drainMs) => this.#service.drain(drainMs), close: () => this.#close() });
     void node.ended.then(() => {

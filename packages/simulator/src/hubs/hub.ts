@@ -1,8 +1,7 @@
 /** Runs the real broker in each process of one machine, and tells the judges when faults have hindered it. */
 import type { Duplex } from "node:stream";
-import { MeshError } from "@meshwork/base";
 import type { VirtualNode } from "@meshwork/events/testing";
-import { Broker, RefusalLog, Server, USUAL_LIMITS } from "@meshwork/mqtt/hub";
+import { Broker, hubProblems, Server, USUAL_LIMITS } from "@meshwork/mqtt/hub";
 import { type Disturbance, STEP_BACK_MS } from "../events/history.js";
 import { stackOf } from "../events/run-events.js";
 import { type HubWorld, TOPICS } from "./world.js";
@@ -54,24 +53,22 @@ export class Hub {
     const { clock, random } = node.host;
     const { copies, queuedBytes } = world.plan;
     const log = (text: string) => world.log(`${this.name} says: ${text}`);
-    const tell = (text: string) => {
+    node.onLogged(({ kind, text, thrown }) => {
       log(text);
+      if (kind.warningName === undefined) return;
       this.told.push({ atMs: world.nowMs, text });
-    };
-    const warn = (error: unknown) => {
-      log(String(error));
-      if (!(error instanceof MeshError) && !isOfDisk(error)) world.find("ends/uncaught", stackOf(error));
-    };
+      if (thrown !== undefined && !isOfDisk(thrown)) world.find("ends/uncaught", stackOf(thrown));
+    });
     this.#startsMs.push(world.nowMs);
     let hasStopped = false;
     const streams = new Set<Duplex>();
     const starting = Broker.start({
       ...{ events: node.events, clock, random, self: node.id, name: node.name, directory: node.members },
       ...{ topic: TOPICS.mqtt, limits: { ...USUAL_LIMITS, queuedBytes }, copies, expire: [] },
-      ...{ mayPublish: () => true, warn, tell },
+      ...{ mayPublish: () => true, problems: hubProblems(node.host.problems, node.name) },
     }).then(
       (broker) => {
-        const server = new Server({ broker, logins: LOGINS, refusals: new RefusalLog(clock, log, () => {}) });
+        const server = new Server({ broker, logins: LOGINS });
         const accept = (stream: Duplex) => {
           if (this.port?.node !== node) return void stream.destroy();
           streams.add(stream.once("close", () => streams.delete(stream)));

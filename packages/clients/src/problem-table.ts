@@ -1,0 +1,102 @@
+/** The problems of the HTTP port, and the problems that all ports for clients share. */
+import { problemKinds } from "@meshwork/base";
+
+export const CLIENT_PROBLEMS = problemKinds({
+  "certificate-expires": {
+    code: "MESH_E_CERTIFICATE",
+    policy: "condition",
+    severity: "warning",
+    warningName: "MeshworkWarning",
+    meaning: "A certificate expires within two weeks. It is in the chain of a TLS port or of the console.",
+    advice: "Renew the certificate, and replace its files. No restart is needed.",
+    ends: "the port has loaded a renewed certificate",
+  },
+  "certificate-invalid": {
+    code: "MESH_E_CERTIFICATE",
+    policy: "condition",
+    severity: "error",
+    warningName: "MeshworkWarning",
+    meaning:
+      "A certificate has expired or is not valid yet. It is in the chain of a TLS port or of the console, so clients refuse to connect.",
+    advice: "Renew the certificate, and replace its files. If its dates are right, check the machine's clock.",
+    ends: "all certificates of the chain are valid",
+  },
+  "certificate-not-loaded": {
+    code: "MESH_E_CERTIFICATE",
+    policy: "condition",
+    severity: "warning",
+    warningName: "MeshworkWarning",
+    meaning:
+      "The files of a certificate have changed, and cannot be used. The port goes on with its old certificate, but its next start may fail.",
+    advice: "Give the port a valid certificate and the key that belongs to it.",
+    ends: "the files can be used",
+  },
+  "clients-unreadable": {
+    code: "MESH_E_DATA_DIR",
+    policy: "condition",
+    severity: "error",
+    warningName: "MeshworkWarning",
+    meaning: "The node's list of clients is gone or cannot be read.",
+    advice: "Restore `clients.json` from a backup, or add the clients again with `mesh client add`.",
+    ends: "the node can read `clients.json`",
+  },
+  "token-expires": {
+    code: "MESH_E_CLIENTS",
+    policy: "condition",
+    severity: "warning",
+    warningName: "MeshworkWarning",
+    meaning: "A client uses a token that expires within a week.",
+    advice: "Replace the token with `mesh client add NAME --new-token --expires TIME`.",
+    ends: "the token is replaced or has expired, or the client is removed",
+  },
+  "port-error": {
+    code: "MESH_E_CLIENTS",
+    policy: "incident",
+    severity: "warning",
+    warningName: "MeshworkWarning",
+    meaning: "A port for clients has met an unexpected error.",
+    advice: "If the message names no cause on this machine, report it as a bug, with its stack trace.",
+  },
+  "client-refused": {
+    code: "MESH_E_REFUSED",
+    policy: "incident",
+    severity: "note",
+    channel: "log",
+    linesPerHour: 10_000,
+    meaning: "The HTTP port or the MQTT hub has refused a client or its request.",
+    advice: "The line names the client and the reason.",
+  },
+  "http-answer-warns": {
+    code: "MESH_E_CLIENTS",
+    policy: "incident",
+    severity: "note",
+    warningName: "MeshworkWarning",
+    meaning: "An HTTP client has got an answer with the header `Mesh-Warning`.",
+    advice: "Check that the topic's keepers run, and that proxies use HTTP/1.1.",
+  },
+  "http-reader-stays-local": {
+    code: "MESH_E_CLIENTS",
+    policy: "mistake",
+    severity: "note",
+    warningName: "MeshworkWarning",
+    meaning:
+      "Two nodes have a reader of the same name from an earlier version, so this reader cannot move to another node.",
+    advice: "If the program has to use several nodes, give its reader a new name.",
+  },
+  "http-readers-damaged": {
+    code: "MESH_E_DATA_DIR",
+    policy: "incident",
+    severity: "warning",
+    warningName: "MeshworkWarning",
+    meaning: "The files of some HTTP readers are damaged. These readers get their positions from the keepers.",
+    advice: "Check the disk.",
+  },
+  "http-readers-not-deleted": {
+    code: "MESH_E_DATA_DIR",
+    policy: "mistake",
+    severity: "warning",
+    warningName: "MeshworkWarning",
+    meaning: "The files of a deleted topic's HTTP readers could not be removed.",
+    advice: "Check the disk, and restart the node, which removes the files.",
+  },
+});
