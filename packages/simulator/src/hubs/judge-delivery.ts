@@ -1,5 +1,5 @@
+import { mayBeReplaced } from "./changes.js";
 import { FIRST_WRITE_MS } from "./hub.js";
-import { mayBeReplaced } from "./judge-retained.js";
 import type { Device } from "./ledger.js";
 import { describe, FILTERS, type Message, matches, type Receipt, type Subscription } from "./ledger.js";
 import { type Case, cameAsValue, isLasting, isLostToDamage, mayBeHistory, mayComeLate, metMs } from "./verdicts.js";

@@ -2,8 +2,9 @@
  * Judges that no client gets a message more often than its QoS allows, and that each client gets the messages of one
  * publisher in order. The retained messages that a client gets when it subscribes are not judged here.
  */
+
+import { mayBeReplaced } from "./changes.js";
 import { BATCH_MS, CHECKPOINT_MS } from "./hub.js";
-import { mayBeReplaced } from "./judge-retained.js";
 import { describe, FILTERS, type Message, matches, type Receipt } from "./ledger.js";
 import { type Case, cameAsValue, isDamaged, mayBeHistory, mayComeLate, wasUnreadable } from "./verdicts.js";
 import { NEVER } from "./world.js";

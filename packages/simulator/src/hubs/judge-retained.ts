@@ -3,12 +3,12 @@
  * to the changes. It knows only that one change is earlier than another if its hub had taken it before the other
  * change was sent.
  */
+import { candidatesFor, changesOf, DATING_MS, isBeaten, isEarlier, isStored, mayLackEvent } from "./changes.js";
 import { BATCH_MS } from "./hub.js";
 import type { Device } from "./ledger.js";
-import { describe, FILTERS, type Ledger, type Message, type Receipt } from "./ledger.js";
+import { describe, FILTERS, type Message, type Receipt } from "./ledger.js";
 import {
   type Case,
-  hasWrongClock,
   isDamaged,
   isLasting,
   isLostToDamage,
@@ -18,41 +18,6 @@ import {
 } from "./verdicts.js";
 import type { HubWorld } from "./world.js";
 import { NEVER } from "./world.js";
-
-/** A hub dates a change up to this much after its clock, so that the change follows the changes that it knows. */
-const DATING_MS = 20;
-
-const changesOf = ({ messages }: Ledger, topic: string): Message[] =>
-  messages.filter((each) => each.retain && each.topic === topic);
-
-/** Whether `one` has certainly lost against `other`. */
-function isEarlier(world: HubWorld, one: Message, other: Message): boolean {
-  const isSameHub = one.from.hub === other.from.hub;
-  const [wire] = one.wires;
-  if (!isSameHub && hasWrongClock(world)) return false;
-  // A will follows the earlier changes at its own hub. Otherwise it is dated by its device's last activity there.
-  if (one.delayMs !== undefined) {
-    const publishedMs = one.receipts.findLast(({ isStored }) => !isStored)?.atMs ?? NEVER;
-    const wires = one.from.wires.filter(({ accepted }) => accepted !== undefined && accepted.writtenMs < publishedMs);
-    const activeMs = Math.max(wire!.heardMs, ...wires.map(({ heardMs }) => Math.min(heardMs, publishedMs)));
-    return (isSameHub ? publishedMs : activeMs) + DATING_MS < other.sentMs;
-  }
-  if (one.wires.length === 1 && other.wires.length === 1 && wire === other.wires[0] && other.delayMs === undefined)
-    return one.serial < other.serial;
-  const seenMs = one.wires.length === 1 ? (one.receipts[0]?.atMs ?? NEVER) : NEVER;
-  const takenMs = Math.min(one.acknowledgedMs, seenMs, Math.max(...one.wires.map(({ finishedMs }) => finishedMs)));
-  return takenMs + DATING_MS < other.sentMs;
-}
-
-/**
- * Whether a change at another hub may have replaced this retained message, so that clients need not get it. With "or
- * replace", the message may also be the one that has replaced the other hub's change.
- */
-export function mayBeReplaced(world: HubWorld, ledger: Ledger, message: Message, also?: "or replace"): boolean {
-  const isRival = (other: Message) =>
-    other.from.hub !== message.from.hub && (also !== undefined || !isEarlier(world, other, message));
-  return message.retain && changesOf(ledger, message.topic).some(isRival);
-}
 
 /** `probes` has one new client for each hub. */
 export function judgeRetained(trial: Case, probes: readonly Device[]): void {
@@ -104,21 +69,6 @@ const isRepairedLate = (
   found: Message | undefined,
   changes: readonly Message[],
 ): boolean => candidatesFor(found, changes).some((change) => mayComeLate(world, change, hub));
-
-/** Returns the changes that may have caused this value. Deletions cannot be told apart. */
-const candidatesFor = (value: Message | undefined, changes: readonly Message[]): Message[] =>
-  value === undefined ? changes.filter(({ isDeletion }) => isDeletion) : [value];
-
-/** Whether the hub passes the message on without storing it first. It does so with a will that its disk refuses. */
-const mayLackEvent = ({ qos, delayMs, from, sentMs }: Message): boolean =>
-  qos === 0 || (delayMs !== undefined && from.hub.had("full", sentMs, NEVER));
-
-/** Whether the change is certainly on a disk. A message with QoS 0 is on a disk if it has reached another hub. */
-const isStored = ({ acknowledgedMs, receipts, from }: Message): boolean =>
-  acknowledgedMs !== NEVER || receipts.some(({ qos, client }) => qos > 0 || client.hub !== from.hub);
-
-const isBeaten = (world: HubWorld, change: Message, changes: readonly Message[]): boolean =>
-  changes.some((other) => isStored(other) && !isLostToDamage(world, other) && isEarlier(world, change, other));
 
 /**
  * If the client must know the final value, returns since when its subscription has told it of the values. A client
