@@ -55,7 +55,7 @@ export class Cases {
       excused: Object.fromEntries(excuses.map(({ exception }) => [exception, { cases: 0, broken: 0 }])),
     };
     const counts = this.counts[name];
-    const excuse = excuses.find((each) => each.applies(subject) && this.#hasWarned(each, subject));
+    const excuse = this.excuseOf({ excuses }, subject);
     if (excuse === undefined) {
       counts.judged++;
       return isBroken;
@@ -64,6 +64,11 @@ export class Cases {
     excused.cases++;
     if (isBroken) excused.broken++;
     return false;
+  }
+
+  /** Returns the row that would excuse the case, and counts nothing. */
+  excuseOf<Case>({ excuses }: Pick<Guarantee<Case>, "excuses">, subject: Case): Excuse<Case> | undefined {
+    return excuses.find((each) => each.applies(subject) && this.#hasWarned(each, subject));
   }
 
   #hasWarned<Case>({ problem, raisedBy }: Excuse<Case>, subject: Case): boolean {

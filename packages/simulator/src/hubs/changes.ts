@@ -9,11 +9,11 @@ export const DATING_MS = 20;
 export const changesOf = ({ messages }: Ledger, topic: string): Message[] =>
   messages.filter((each) => each.retain && each.topic === topic);
 
-/** Whether `one` has certainly lost against `other`. */
-export function isEarlier(world: HubWorld, one: Message, other: Message): boolean {
+/** Whether `one` has certainly lost against `other`. With `byTrueTime`, the errors of the clocks are ignored. */
+export function isEarlier(world: HubWorld, one: Message, other: Message, byTrueTime = false): boolean {
   const isSameHub = one.from.hub === other.from.hub;
   const [wire] = one.wires;
-  if (!isSameHub && hasWrongClock(world)) return false;
+  if (!isSameHub && !byTrueTime && hasWrongClock(world)) return false;
   // A will follows the earlier changes at its own hub. Otherwise it is dated by its device's last activity there.
   if (one.delayMs !== undefined) {
     const publishedMs = one.receipts.findLast(({ isStored }) => !isStored)?.atMs ?? NEVER;
@@ -50,5 +50,7 @@ export const mayLackEvent = ({ qos, delayMs, from, sentMs }: Message): boolean =
 export const isStored = ({ acknowledgedMs, receipts, from }: Message): boolean =>
   acknowledgedMs !== NEVER || receipts.some(({ qos, client }) => qos > 0 || client.hub !== from.hub);
 
-export const isBeaten = (world: HubWorld, change: Message, changes: readonly Message[]): boolean =>
-  changes.some((other) => isStored(other) && !isLostToDamage(world, other) && isEarlier(world, change, other));
+export const isBeaten = (world: HubWorld, change: Message, changes: readonly Message[], byTrueTime = false): boolean =>
+  changes.some(
+    (other) => isStored(other) && !isLostToDamage(world, other) && isEarlier(world, change, other, byTrueTime),
+  );

@@ -25,8 +25,8 @@ export class Client implements Device {
   readonly name: string;
   readonly hub: Hub;
   readonly habits: Habits;
-  /** The times at which the hub has answered that it has no session, although it had accepted one before. */
-  readonly lostSessions: { readonly begunMs: number; readonly atMs: number }[] = [];
+  /** The hub's answers to the client's attempts to resume a session that has begun at `begunMs`. */
+  readonly resumptions: { readonly begunMs: number; readonly atMs: number; readonly isLost: boolean }[] = [];
   /** The client's messages that the hub has not completely acknowledged, by packet id. */
   readonly inFlight = new Map<number, Message>();
   /** All connections that the client has opened. */
@@ -157,8 +157,8 @@ export class Client implements Device {
     const { isClean, will } = this.visit!;
     this.isConnected = true;
     this.#startsClean = false;
-    if (!isPresent && !isClean && this.#begunMs !== undefined)
-      this.lostSessions.push({ begunMs: this.#begunMs, atMs: writtenMs });
+    if (!isClean && this.#begunMs !== undefined)
+      this.resumptions.push({ begunMs: this.#begunMs, atMs: writtenMs, isLost: !isPresent });
     if (!isPresent || this.#begunMs === undefined) {
       this.#begunMs = writtenMs;
       this.#endSubscriptions();

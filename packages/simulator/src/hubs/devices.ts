@@ -151,7 +151,6 @@ export class Devices implements Workload {
       report = await this.#judge();
     }
     for (const { verdict, detail } of report.findings) world.find(verdict, detail);
-    Object.assign(world.counts, report.counts);
     for (const client of this.#clients) client.isAwake = false;
   }
 
@@ -161,6 +160,8 @@ export class Devices implements Workload {
     const trial: Case = { world, ledger: this.#ledger, clients: this.#clients, report: new Report() };
     for (const { client, isComplete } of probes)
       if (!isComplete) trial.report.missing("delivery/hub-stays-down", `${client.hub.name} serves no new client`);
+    // The judges may run several times, and only their last run counts.
+    for (const name of Object.keys(world.cases.counts)) if (name.startsWith("mqtt-")) delete world.cases.counts[name];
     judgeDelivery(trial);
     judgeOnce(trial);
     judgeRetained(

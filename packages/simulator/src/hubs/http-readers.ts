@@ -5,6 +5,7 @@
  */
 import type { TopicEvent } from "@meshwork/events";
 import type { Sale } from "../events/writers.js";
+import { EXPORT_IS_COMPLETE, type OwedEvent, RESUMES } from "./http-excuses.js";
 import type { Connection, HttpPorts, HttpRequest } from "./http-port.js";
 import type { HttpWriters } from "./http-writers.js";
 import { TOPICS } from "./world.js";
@@ -33,6 +34,8 @@ export class HttpReader {
   readonly #handled = new Set<number>();
   /** The program must get every event that is appended after this time. It is undefined until the read has begun. */
   #beganAtMs: number | undefined;
+  /** The first value of `#beganAtMs`, if the reader has begun anew since then. */
+  #firstBeganAtMs: number | undefined;
   /** The machines that have told the program that its reader is new. */
   readonly #newAt = new Set<string>();
   /** Whether the last answer has told the program to stay with its node. */
@@ -112,6 +115,7 @@ export class HttpReader {
     const { world } = this.#ports;
     if (warnings.length > 0) world.log(`${machine} warns the reader with ${this.#kind}: ${warnings}`);
     this.#mustStay = warnings.includes("cursor-not-copied");
+    this.#firstBeganAtMs ??= this.#beganAtMs;
     // A node repeats `new-reader` until the first confirmation. Only another node's warning announces a new beginning.
     if (warnings.includes("new-reader") && !this.#newAt.has(machine)) this.#beganAtMs = undefined;
     if (warnings.includes("new-reader")) this.#newAt.add(machine);
@@ -164,26 +168,40 @@ export class HttpReader {
         this.#isOwed(serial) &&
         !received.some((each) => each.serial === serial),
     );
-    world.count("httpExports");
-    if (missing >= 0) world.find("http/short-export", `${machine} has ended an export without its event ${missing}`);
+    if (world.cases.violates(EXPORT_IS_COMPLETE, undefined, missing >= 0))
+      world.find("http/short-export", `${machine} has ended an export without its event ${missing}`);
   }
 
-  /** Returns the serial numbers of those of the `events` that the program should have handled, but has not. */
-  skipped(events: readonly TopicEvent<Sale>[]): number[] {
-    const { world } = this.#ports;
+  #owedOf(events: readonly TopicEvent<Sale>[]): (OwedEvent & { readonly serial: number })[] {
     // A log keeps its last write in memory, so `events` can include an event that damage has destroyed on every disk.
-    const isLost = (serial: number) => world.hasWarnedOfLoss && world.casualtiesOf(TOPICS.http).destroyed.has(serial);
-    return events
-      .flatMap(({ json, time }) => (time >= this.#sinceMs ? json().serial : []))
-      .filter((serial) => this.#isOwed(serial) && !isLost(serial));
+    const { destroyed } = this.#ports.world.casualtiesOf(TOPICS.http);
+    const beganAtMs = this.#beganAtMs ?? Infinity;
+    return events.flatMap(({ json, time }) => {
+      const { serial } = json();
+      const { atMs } = this.#writers.offered[serial]!;
+      if (atMs <= (this.#firstBeganAtMs ?? beganAtMs)) return [];
+      return {
+        serial,
+        isBeforeNewStart: atMs <= beganAtMs,
+        isBeforeClock: time < this.#sinceMs,
+        isDestroyed: destroyed.has(serial),
+      };
+    });
+  }
+
+  /** Returns those of the `events` for which the program still waits. */
+  skipped(events: readonly TopicEvent<Sale>[]): OwedEvent[] {
+    const { cases } = this.#ports.world;
+    return this.#owedOf(events).filter(
+      (each) => !this.#handled.has(each.serial) && cases.excuseOf(RESUMES, each) === undefined,
+    );
   }
 
   judge(events: readonly TopicEvent<Sale>[]): void {
     const { world } = this.#ports;
-    const skipped = this.skipped(events);
-    for (const _ of this.#handled) world.count("httpEvents");
-    if (skipped.length > 0)
-      world.find("http/skipped", `the reader with ${this.#kind} never got ${skipped.slice(0, 5)}`);
+    for (const each of this.#owedOf(events))
+      if (world.cases.violates(RESUMES, each, !this.#handled.has(each.serial)))
+        world.find("http/skipped", `the reader with ${this.#kind} never got ${each.serial}`);
   }
 
   leave(): void {

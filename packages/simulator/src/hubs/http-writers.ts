@@ -5,6 +5,7 @@
 import type { TopicEvent } from "@meshwork/events";
 import { batchesOn } from "../events/damages.js";
 import type { Sale } from "../events/writers.js";
+import { STORED_ONCE } from "./http-excuses.js";
 import type { HttpPorts } from "./http-port.js";
 import { callLibrary } from "./library-call.js";
 import { TOPICS } from "./world.js";
@@ -150,18 +151,16 @@ export class HttpWriters {
     const [lost] = this.lacking(events);
     if (this.pending > 0) world.find("http/failed", `${this.pending} appends never succeed`);
     if (lost !== undefined) world.find("http/lost", `a program was told that ${lost} is stored`);
-    const ids = new Map<number, string>();
-    for (const { id, json } of events) {
-      const { serial } = json();
+    const ids = new Map<number, string[]>();
+    for (const { id, json } of events) ids.set(json().serial, [...(ids.get(json().serial) ?? []), id]);
+    for (const [serial, [stored, again]] of ids) {
       const { order, hadLostKey } = this.offered[serial]!;
-      if (hadLostKey && order.wasWarned) continue;
-      if (ids.has(serial))
+      const wrongId = this.#answers.find(([each, id]) => each === serial && id !== stored)?.[1];
+      const hasWarnedOfLostKey = hadLostKey === true && order.wasWarned === true;
+      if (!world.cases.violates(STORED_ONCE, { hasWarnedOfLostKey }, (again ?? wrongId) !== undefined)) continue;
+      if (again !== undefined)
         world.find("http/stored-twice", `${order.machine} has stored ${serial} of ${order.key} twice`);
-      ids.set(serial, id);
-    }
-    for (const [serial, id] of this.#answers) {
-      world.count("httpAppends");
-      if ((ids.get(serial) ?? id) !== id) world.find("http/wrong-id", `${serial} is ${ids.get(serial)}, and not ${id}`);
+      if (wrongId !== undefined) world.find("http/wrong-id", `${serial} is ${stored}, and not ${wrongId}`);
     }
   }
 }

@@ -1,6 +1,7 @@
 /** Runs simulated MQTT devices against real hubs under random faults. `npm run sim -- hubs` runs more schedules. */
 import { expect, test } from "vitest";
 import type { Verdict } from "../events/findings.js";
+import { PromiseSummary } from "../excuses.js";
 import type { HubPlan } from "./plan.js";
 import type { HubFault } from "./planted-faults.js";
 import { runHubs } from "./run-hubs.js";
@@ -11,14 +12,21 @@ const GROUP = 5;
 test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP + 1))(
   "the promises of the manual hold, and each judge has something to check: schedules from %i",
   async (first) => {
-    const counted = new Set<string>();
+    const summary = new PromiseSummary();
     for (let seed = first; seed < first + GROUP; seed++) {
       const result = await runHubs({ seed });
       expect({ seed, failure: result.failure }).toEqual({ seed, failure: undefined });
-      for (const name of Object.keys(result)) counted.add(name);
+      summary.add(result);
     }
-    for (const name of ["deliveries", "receipts with QoS 2", "retained views", "wills sent", "wills not sent"])
-      expect(counted).toContain(name);
+    for (const name of [
+      "mqtt-delivery",
+      "mqtt-once",
+      "mqtt-once (order)",
+      "mqtt-retained (subscribers)",
+      "mqtt-will",
+      "mqtt-will (cancelled)",
+    ])
+      expect(summary.all[name]?.judged ?? 0, name).toBeGreaterThan(0);
   },
 );
 

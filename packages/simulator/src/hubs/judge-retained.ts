@@ -4,19 +4,9 @@
  * change was sent.
  */
 import { candidatesFor, changesOf, DATING_MS, isBeaten, isEarlier, isStored, mayLackEvent } from "./changes.js";
-import { BATCH_MS } from "./hub.js";
-import type { Device } from "./ledger.js";
-import { describe, FILTERS, type Message, type Receipt } from "./ledger.js";
-import {
-  type Case,
-  isDamaged,
-  isLasting,
-  isLostToDamage,
-  mayBeHistory,
-  mayComeLate,
-  wasUnreadable,
-} from "./verdicts.js";
-import type { HubWorld } from "./world.js";
+import { HUBS_AGREE, LATEST_WINS, SUBSCRIBER_AGREES, VALUE_LASTS } from "./excuses.js";
+import { type Device, describe, FILTERS, type Message, type Receipt } from "./ledger.js";
+import { type Case, hasWrongClock, isLasting, mayBeHistory, mayBeUnstored } from "./verdicts.js";
 import { NEVER } from "./world.js";
 
 /** `probes` has one new client for each hub. */
@@ -29,46 +19,42 @@ export function judgeRetained(trial: Case, probes: readonly Device[]): void {
     const valueAt = (client: Device, sinceMs = 0) =>
       receipts.findLast((each) => each.client === client && each.atMs >= sinceMs)?.message;
     judgeRestarts(trial, changes, receipts);
-    // "If a retained message is lost, subscribers may get the previous retained message of its MQTT topic, or none."
-    if (changes.some((change) => isLostToDamage(world, change) && !isBeaten(world, change, changes))) continue;
+    const subject = { ...trial, changes };
     const value = valueAt(probes[0]!);
     const differs = (client: Device, found: Message | undefined) =>
       `${client.name} has ${shown(found)} for ${topic}, but ${probes[0]!.name} has ${shown(value)}`;
-    report.count("retained topics");
-    for (const probe of probes)
-      if (valueAt(probe) !== value) report.missing("retained/hubs-differ", differs(probe, valueAt(probe)));
-    // Without a value, either a deletion has won, or no change was stored.
+    for (const probe of probes.slice(1))
+      if (world.cases.violates(HUBS_AGREE, subject, valueAt(probe) !== value))
+        report.missing("retained/hubs-differ", differs(probe, valueAt(probe)));
     const possible = candidatesFor(value, changes).filter((winner) => !isBeaten(world, winner, changes));
-    if (possible.length === 0 && (value !== undefined || changes.some(isStored)))
-      report.missing("retained/outdated", `${topic} ends with ${shown(value)}`);
+    judgeWinner(trial, changes, value, possible);
     for (const client of clients) {
       const sinceMs = followsSince(trial, client, possible);
       if (sinceMs === undefined) continue;
-      report.count("retained views");
       const found = valueAt(client, sinceMs);
-      if (found !== value && !isLostInCrash(client, found, changes) && !isRepairedLate(world, client, found, changes))
+      const view = { ...subject, hub: client.hub, seen: candidatesFor(found, changes) };
+      if (world.cases.violates(SUBSCRIBER_AGREES, view, found !== value))
         report.missing("retained/subscriber-differs", differs(client, found));
     }
   }
 }
 
-/** Whether the client may have got a change with QoS 0 that its hub has lost before storing it. */
-function isLostInCrash({ hub }: Device, found: Message | undefined, changes: readonly Message[]): boolean {
-  return candidatesFor(found, changes).some(
-    (change) =>
-      change.from.hub === hub &&
-      mayLackEvent(change) &&
-      hub.mayHaveLost(change.receipts[0]?.atMs ?? change.sentMs, BATCH_MS),
-  );
-}
-
-/** Whether the client may have got an outdated change last, because its event came back after damage. */
-const isRepairedLate = (
-  world: HubWorld,
-  { hub }: Device,
-  found: Message | undefined,
+/** `possible` holds the changes that may have caused the final value, and may be the latest by the hubs' clocks. */
+function judgeWinner(
+  trial: Case,
   changes: readonly Message[],
-): boolean => candidatesFor(found, changes).some((change) => mayComeLate(world, change, hub));
+  value: Message | undefined,
+  possible: readonly Message[],
+): void {
+  const { world, report } = trial;
+  // Without a value, either a deletion has won, or no change was stored.
+  if (value === undefined && !changes.some(isStored)) return;
+  const isOutdated = possible.every((winner) => isBeaten(world, winner, changes, true));
+  const mayWinByClock =
+    hasWrongClock(world) && possible.some(({ from }) => changes.some((other) => other.from.hub !== from.hub));
+  if (world.cases.violates(LATEST_WINS, { ...trial, changes, mayWinByClock }, isOutdated))
+    report.missing("retained/outdated", `${changes[0]!.topic} ends with ${shown(value)}`);
+}
 
 /**
  * If the client must know the final value, returns since when its subscription has told it of the values. A client
@@ -80,19 +66,15 @@ function followsSince({ world, ledger }: Case, client: Device, winners: readonly
   if (own.wire === client.visit!.wire) return own.askedMs;
   const hasWaited =
     isLasting(own) &&
+    !mayBeUnstored(own) &&
     winners.length > 0 &&
     winners.every((each) => !mayLackEvent(each) && each.sentMs >= own.fromMs && !mayBeHistory(world, each, client.hub));
   return hasWaited ? own.askedMs : undefined;
 }
 
 /** Checks that a restarted hub has no older value than one that it had stored and delivered before. */
-function judgeRestarts(
-  { world, ledger, report }: Case,
-  changes: readonly Message[],
-  receipts: readonly Receipt[],
-): void {
-  const isIntact = (change: Message) => !isDamaged(world, change) && !wasUnreadable(world, change, NEVER);
-  if (!changes.every(isIntact) || world.history.has("lost-file")) return;
+function judgeRestarts(trial: Case, changes: readonly Message[], receipts: readonly Receipt[]): void {
+  const { world, ledger, report } = trial;
   for (const { client, atMs, isComplete } of ledger.probes) {
     const { hub } = client;
     const known = receipts.flatMap(({ message, ...each }) =>
@@ -101,11 +83,11 @@ function judgeRestarts(
         : [],
     );
     if (!isComplete || known.length === 0) continue;
-    report.count("retained probes");
     const value = receipts.find((each) => each.client === client && each.isStored)?.message;
     const isCurrent = (change: Message) =>
       change.sentMs <= atMs + DATING_MS && !known.some((other) => isEarlier(world, change, other));
-    if (candidatesFor(value, changes).some(isCurrent)) continue;
+    const isOlder = !candidatesFor(value, changes).some(isCurrent);
+    if (!world.cases.violates(VALUE_LASTS, { ...trial, changes, hub }, isOlder)) continue;
     report.wrong("retained/went-back", `${hub.name} has ${shown(value)} at ${atMs} ms, after ${shown(known.at(-1))}`);
   }
 }

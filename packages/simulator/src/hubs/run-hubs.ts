@@ -8,6 +8,7 @@ import { Faults } from "../events/faults.js";
 import type { Finding } from "../events/findings.js";
 import { RECOVERY_MS } from "../events/history.js";
 import { catchingRejections, stackOf } from "../events/run-events.js";
+import type { PromiseCounts } from "../excuses.js";
 import { Devices } from "./devices.js";
 import { HttpClients } from "./http-clients.js";
 import type { HubPlan } from "./plan.js";
@@ -29,14 +30,13 @@ export interface HubsOptions {
   readonly plan?: Partial<HubPlan> | undefined;
 }
 
-/** The result also has a number for each entry of `HubWorld.counts`. */
 export interface HubsResult {
   /** Describes the first problem that the judges found. */
   readonly failure: string | undefined;
   readonly findings: readonly Finding[];
   readonly faults: Readonly<Record<string, number>>;
   readonly trace: readonly string[] | undefined;
-  readonly [count: string]: unknown;
+  readonly promises?: PromiseCounts;
 }
 
 export async function runHubs({ seed, omit, traced, plan }: HubsOptions): Promise<HubsResult> {
@@ -54,9 +54,9 @@ export async function runHubs({ seed, omit, traced, plan }: HubsOptions): Promis
   );
   restore?.();
   for (const { error } of uncaught) onUncaught(error);
-  const { findings, trace, counts } = world;
+  const { findings, trace, cases } = world;
   const failure = findings[0] && `${findings[0].verdict}: ${findings[0].detail}`;
-  return { failure, findings, faults: faults.counts, trace, ...counts };
+  return { failure, findings, faults: faults.counts, trace, promises: cases.counts };
 }
 
 async function play(world: HubWorld, faults: Faults): Promise<void> {

@@ -17,12 +17,6 @@ export interface Case {
 
 export class Report {
   readonly findings: (Finding & { readonly mayHeal: boolean })[] = [];
-  /** Counts the promises that the judges have checked, and the violations that the manual excuses. */
-  readonly counts: Record<string, number> = {};
-
-  count(name: string): void {
-    this.counts[name] = (this.counts[name] ?? 0) + 1;
-  }
 
   /** Reports that something has happened that must not happen. */
   wrong(verdict: Verdict, detail: string): void {
@@ -46,7 +40,7 @@ export const isDamaged = (world: HubWorld, { serial, isDeletion }: Message): boo
  */
 export const isLostToDamage = (world: HubWorld, message: Message): boolean =>
   world.casualtiesOf(TOPICS.mqtt).destroyed.has(message.isDeletion ? -1 : message.serial) ||
-  (isDamaged(world, message) && !world.history.isCalmSince(message.sentMs)) ||
+  (isDamaged(world, message) && world.history.since(message.sentMs).length > 0) ||
   (wasUnreadable(world, message, NEVER) && world.hasWarnedOfLoss);
 
 /** Whether any hub has failed to read its log between the sending of the message and `untilMs`. */
@@ -83,7 +77,9 @@ export const mayComeLate = (world: HubWorld, message: Message, hub: Hub): boolea
   isDamaged(world, message) || wasUnreadable(world, message, NEVER) || hub.had("lost-file", message.sentMs, NEVER);
 
 /** Whether the subscription makes messages wait, and has lasted until the end of the run. */
-export function isLasting({ client, qos, askedMs, fromMs, untilMs }: Subscription): boolean {
-  // While its disk is full, a hub acknowledges a subscription that it has not stored.
-  return client.habits.isPersistent && qos > 0 && untilMs === NEVER && !client.hub.endedFull(askedMs, fromMs);
-}
+export const isLasting = ({ client, qos, untilMs }: Subscription): boolean =>
+  client.habits.isPersistent && qos > 0 && untilMs === NEVER;
+
+/** While its disk is full, a hub acknowledges a subscription that it has not stored. */
+export const mayBeUnstored = ({ client, askedMs, fromMs }: Subscription): boolean =>
+  client.hub.endedFull(askedMs, fromMs);

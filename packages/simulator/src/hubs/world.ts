@@ -12,8 +12,6 @@ export const TOPICS = { mqtt: "devices", http: "sales" } as const;
 
 export class HubWorld extends Stage<HubPlan> {
   readonly mainTopic: string;
-  /** Counts what the judges have checked, to show that they had something to judge. */
-  readonly counts: Record<string, number> = {};
 
   /** Whether a node has warned with `MESH_E_EVENTS_LOST`. */
   hasWarnedOfLoss = false;
@@ -44,9 +42,5 @@ export class HubWorld extends Stage<HubPlan> {
   protected override noticed(node: VirtualNode, notice: Notice): void {
     super.noticed(node, notice);
     this.hasWarnedOfLoss ||= notice.kind === "events-lost";
-  }
-
-  count(name: string): void {
-    this.counts[name] = (this.counts[name] ?? 0) + 1;
   }
 }
