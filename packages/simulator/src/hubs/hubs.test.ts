@@ -48,11 +48,12 @@ test("a seed always gives the same schedule", async () => {
 const MORE_SEEDS = 60;
 const SMALL: Partial<HubPlan> = {
   ...{ hubs: 2, devices: 3, copies: 0, queuedBytes: 1_024, lastHubStarts: "together" },
-  ...{ hasHttp: false, hasShared: false, faults: [], damages: [], faultChance: 0.15 },
+  ...{ hasHttp: false, hasUnlistedHub: false, hasShared: false, faults: [], damages: [], faultChance: 0.15 },
 };
 
 test.each<[HubFault, Verdict, seed: number, Partial<HubPlan>]>([
   ["read-missed-messages", "delivery/lost", 3, { hubs: 1 }],
+  ["read-via-disk", "delivery/lost", 3, { hasUnlistedHub: true, devices: 5, faults: ["stop"] }],
   ["recall-received", "once/twice", 15, { hubs: 1, faults: ["crash"] }],
   ["hold-back-while-behind", "once/overtook", 8, { hubs: 1 }],
   ["early-values", "once/overtook", 1, {}],

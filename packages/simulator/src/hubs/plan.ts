@@ -12,6 +12,8 @@ export interface HubPlan extends FaultPlan {
   readonly lastHubStarts: "together" | "during" | "after";
   /** Whether the hubs also serve HTTP clients. The run then has one more node, which keeps no topic. */
   readonly hasHttp: boolean;
+  /** Whether a rule lists all hubs but the last one as keepers. The last hub then has to fetch its events. */
+  readonly hasUnlistedHub: boolean;
   readonly devices: number;
   /** The value of `--mqtt-copies`. */
   readonly copies: number;
@@ -34,6 +36,7 @@ export function drawPlan(random: Random, seed: number, changes: Partial<HubPlan>
     hubs,
     lastHubStarts: hubs === 1 ? "together" : lastHubStarts,
     hasHttp: seed % 8 === 1,
+    hasUnlistedHub: seed % 4 === 0 && seed % 7 !== 3 && hubs > 1 && !needsCopy,
     devices: random.intBetween(2, 5),
     copies: needsCopy && hubs - Number(lastHubStarts !== "together") > 1 ? 1 : 0,
     queuedBytes: random.pick([1_024, 2 ** 20, 2 ** 20]),
@@ -44,6 +47,9 @@ export function drawPlan(random: Random, seed: number, changes: Partial<HubPlan>
     damages: seed % 7 === 3 ? DAMAGES.filter(() => random.chance(0.6)) : [],
     ...changes,
   };
-  // The fault `lost-file` relies on another keeper's copy, which may be damaged.
-  return plan.damages.length === 0 ? plan : { ...plan, faults: plan.faults.filter((each) => each !== "lost-file") };
+  // The fault `lost-file` relies on another keeper's copy, which may be damaged. No keeper fetches the copy of an
+  // unlisted hub.
+  return plan.damages.length === 0 && !plan.hasUnlistedHub
+    ? plan
+    : { ...plan, faults: plan.faults.filter((each) => each !== "lost-file") };
 }

@@ -14,6 +14,7 @@ import {
   SessionRegistry,
   Wills,
 } from "@meshwork/mqtt/hub";
+import { TopicReader } from "@meshwork/replicator";
 import { HTTP_FAULTS } from "./http-faults.js";
 
 export const HUB_FAULTS = {
@@ -24,6 +25,8 @@ export const HUB_FAULTS = {
       ...take(clientId, stored, followed),
       passed: followed.copy(),
     })),
+  // A hub that may not keep its topic delivers events that are not on its disk yet.
+  "read-via-disk": () => replace(TopicReader, "read", (read) => (reading) => read({ ...reading, viaDisk: false })),
   "recall-received": () =>
     replace(ReceivedMessages, "recall", () => async (session) => {
       session.mustRecall = false;

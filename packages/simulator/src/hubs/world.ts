@@ -19,7 +19,9 @@ export class HubWorld extends Stage<HubPlan> {
   constructor(seed: number, isTraced: boolean, changes: Partial<HubPlan> = {}) {
     const random = new Random(seed, "hubs");
     super(seed, random, drawPlan(random, seed, changes), isTraced);
-    const { hubs, hasHttp, fileBytes } = this.plan;
+    const { hubs, hasHttp, hasUnlistedHub, fileBytes } = this.plan;
+    this.mesh.isClosed = hasUnlistedHub;
+    this.mesh.provesTypes = hasUnlistedHub;
     this.mainTopic = hasHttp && seed % 16 === 1 ? TOPICS.http : TOPICS.mqtt;
     const keep = {
       [TOPICS.mqtt]: { days: 30 },
@@ -29,6 +31,9 @@ export class HubWorld extends Stage<HubPlan> {
     };
     for (let n = 1; n <= hubs; n++) this.addMachine(`hub${n}`, { keep, fileBytes });
     if (hasHttp) this.addMachine("node1", { fileBytes });
+    const names = this.keepers.map(({ name }) => name);
+    if (hasUnlistedHub)
+      for (const name of names) this.mesh.signRules([{ topic: TOPICS.mqtt, keepers: names.slice(0, -1) }], name);
   }
 
   isKeeper(machine: string): boolean {
