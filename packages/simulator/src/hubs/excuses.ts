@@ -158,6 +158,7 @@ export const SHARED_ONCE: Guarantee<Repeat> = {
       exception: "mqtt-shared/hub-cut-off",
       applies: (each) => each.world.plan.hubs > 1 && hadBetween(each, ["split", "frozen", "disconnected"]),
     },
+    { exception: "mqtt-shared/full-disk", applies: (each) => hadBetween(each, ["full"]) },
     { exception: "job-once/worker-died", applies: (each) => hadBetween(each, ["crashed"]) },
     { exception: "graceful-stop/unconfirmed", applies: (each) => hadBetween(each, ["stopped"]) },
   ],
