@@ -200,7 +200,7 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
     ["packages/node/src/streams/many-streams.test.ts", "of a thousand streams that a peer opens at once"],
   ],
   noise: [
-    ["packages/node/src/logging/peer-warnings.test.ts", "a peer that causes a warning a thousand times"],
+    ["packages/base/src/problems.test.ts", "a flood of one kind fills neither the log"],
     ["packages/console/src/alerts/alert-tracker.test.ts", "a thousand invented calls leave places"],
   ],
   "forged lines": [

@@ -32,7 +32,7 @@ export { siteTitle } from "./site-title.js";
 export * from "./socket-address.js";
 export { inThreadPool } from "./thread-pool.js";
 export { timeLimit } from "./time-limit.js";
-export { TimeZone } from "./time-zone.js";
+export { isoTimeOf, TimeZone } from "./time-zone.js";
 export * from "./timers.js";
 export { TokenBuckets } from "./token-buckets.js";
 export * from "./tokens.js";

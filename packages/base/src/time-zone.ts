@@ -74,3 +74,6 @@ function offsetMsOf(offset: string): number {
   const [, sign, hours = 0, minutes = 0, seconds = 0] = OFFSET.exec(offset) ?? [];
   return (sign === "-" ? -1_000 : 1_000) * (3_600 * Number(hours) + 60 * Number(minutes) + Number(seconds));
 }
+
+/** Formats a Unix time for a message, in packages that may not use `Date`. */
+export const isoTimeOf = (unixMs: number): string => new Date(unixMs).toISOString();

@@ -101,7 +101,7 @@ export class Events {
     this.groups = groups;
     this.#topics = topics;
     const { clock, shares } = host;
-    this.repeats = new Repeats({ clock, shares, removals: topics.removals, report: (notice) => host.report(notice) });
+    this.repeats = new Repeats({ clock, shares, removals: topics.removals, report: host.report });
     this.missed = new MissedEvents(topics);
     this.#once = new AppendOnce(topics, this.repeats);
     this.#tables = new Tables(topics, options.followsStored ?? true);

@@ -10,7 +10,7 @@ import type { Channel, Network } from "@meshwork/replicator";
 import type { TopicEvent } from "./api/types.js";
 import type { Bucket } from "./archive/bucket.js";
 import type { Packer } from "./archive/packer.js";
-import type { Notice } from "./notices.js";
+import type { ReportNotice } from "./notices.js";
 
 export interface EventsHost {
   readonly self: Self;
@@ -42,7 +42,7 @@ export interface EventsHost {
   readonly onBytesCopied?: (bytes: number) => void;
   /** The open problems of the node. */
   readonly problems: Problems;
-  readonly report: (notice: Notice) => void;
+  readonly report: ReportNotice;
 }
 
 /**

@@ -44,7 +44,7 @@ export type { Groups, Joining, Membership } from "./groups/groups.js";
 export { Queue } from "./groups/queue.js";
 export { mqttMatcher } from "./groups/wanted-events.js";
 export type * from "./host.js";
-export type { Notice } from "./notices.js";
+export { type Notice, raiseNotice } from "./notices.js";
 export { OpeningTimeouts } from "./opening-timeouts.js";
 export { changeConsumer } from "./programs/change-request.js";
 export { ClientReader, type ClientReaderOptions } from "./programs/client-reader.js";

@@ -1,4 +1,6 @@
-/** The kinds of problems of topics and their consumers. */
+/** The kinds of problems of topics and their consumers. The folder `problems` has the rows. */
+import { problemKinds } from "@meshwork/base";
+import { ROWS } from "./problems/rows.js";
 import { SINK_PROBLEMS } from "./sinks/sink-problems.js";
 
-export const EVENTS_PROBLEMS = { ...SINK_PROBLEMS };
+export const EVENT_PROBLEMS = { ...problemKinds(ROWS), ...SINK_PROBLEMS };

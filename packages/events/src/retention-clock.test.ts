@@ -1,6 +1,8 @@
 /** Tests the time of retention over weeks of starts, stops and wrong clocks. */
+import { Problems } from "@meshwork/base";
 import { expect, test } from "vitest";
 import type { HostClock } from "./host.js";
+import { raiseNotice } from "./notices.js";
 import { RetentionClock } from "./retention-clock.js";
 import { VirtualMesh } from "./testing/virtual-mesh.js";
 import { FileAges } from "./topics/storage/file-ages.js";
@@ -16,7 +18,10 @@ function newMachine() {
   const warnings: string[] = [];
   const state = { trueMs: START_MS, errorMs: 0 };
   const clock = { nowMs: () => state.trueMs, wallMs: () => state.trueMs + state.errorMs } as HostClock;
-  const start = () => new RetentionClock({ clock, diskAt, report: (notice) => void warnings.push(notice.kind) });
+  const start = () => {
+    const problems = new Problems({ ...clock, inBackground: () => () => {} }, ({ kind }) => warnings.push(kind.name));
+    return new RetentionClock({ clock, diskAt, report: (notice, lasts) => raiseNotice(problems, {}, notice, lasts) });
+  };
   const pass = (retention: RetentionClock, ms: number) => {
     for (const endMs = state.trueMs + ms; state.trueMs < endMs; retention.tick()) {
       retention.watch();

@@ -58,7 +58,6 @@ export class RetentionClock {
   /** Only without the file: the machine's time at the start, and the newest earlier timestamp in the logs. */
   #first: { readonly startMs: number; newestMs: number } | undefined;
   #isUsed = false;
-  #hasWarned = false;
   /**
    * The first write stores the trusted time at once. The pause between later writes doubles up to an hour, so that even
    * short runs that end in a crash count.
@@ -151,17 +150,13 @@ export class RetentionClock {
     return isBeforeGap ? trustedMs : this.#host.clock.wallMs();
   }
 
-  /** Call this regularly while some topic has an age limit. It warns once if the machine's clock is in doubt. */
+  /** Call this regularly while some topic has an age limit. It reports a problem while the machine's clock is in doubt. */
   watch(): void {
     this.#store.atMs = Math.min(this.#store.atMs, this.#host.clock.nowMs() + this.#store.pauseMs);
     if (this.#store.pauseMs === 0) this.tick();
     const isOpening = this.#host.clock.nowMs() < this.#settledAtMs - SETTLING_MS + OPENING_MS;
-    if (this.#hasWarned || (isOpening && this.#first?.newestMs)) return;
+    if ((isOpening && this.#first?.newestMs) || !this.#isInDoubt()) return;
     const { gapMs } = this.#read();
-    this.#startGapMs ??= gapMs;
-    const jumpMs = (gapMs ?? 0) - (this.#startGapMs ?? 0);
-    if (gapMs !== undefined && gapMs > -HOUR_MS && gapMs < WARNED_GAP_MS && Math.abs(jumpMs) < HOUR_MS) return;
-    this.#hasWarned = true;
     const why =
       gapMs === undefined
         ? "this machine's clock has not been set"
@@ -169,7 +164,16 @@ export class RetentionClock {
     const next = gapMs !== undefined && gapMs > 0 ? textOfSpan(probationOf(gapMs)) : undefined;
     const detail =
       next === undefined ? why : `${why}; if the clock is right, retention catches up after ${next} of running`;
-    this.#host.report({ kind: "deletions-held", error: new MeshError("MESH_E_CLOCK", detail) });
+    this.#host.report({ kind: "clock-doubted", error: new MeshError("MESH_E_CLOCK", detail) }, () => this.#isInDoubt());
+  }
+
+  #isInDoubt(): boolean {
+    const { gapMs } = this.#read();
+    this.#startGapMs ??= gapMs;
+    if (gapMs === undefined || gapMs <= -HOUR_MS || gapMs >= WARNED_GAP_MS) return true;
+    // A jump is over once the clock agrees with the trusted time again.
+    if (Math.abs(gapMs) < HOUR_MS) this.#startGapMs = gapMs;
+    return Math.abs(gapMs - this.#startGapMs!) >= HOUR_MS;
   }
 
   /** Call this every few seconds, so that the clock notices when a gap has closed. */

@@ -26,7 +26,6 @@ export { readStoredRules } from "./identity/stored-rules.js";
 export { hostsOf, isLoopbackHost } from "./limits/http-hosts.js";
 export { clientOfAddress, OpenConnections } from "./limits/open-connections.js";
 export { LOG_FORMATS, log } from "./logging/log.js";
-export { forgetWarnings } from "./logging/warn.js";
 export {
   type AttachedPart,
   type ClientLogins,

@@ -33,6 +33,10 @@ export function readerRefusalIn(error: unknown): MeshError | undefined {
 export class Refusals {
   readonly #byLane = new LazyMap<string, MeshError>();
 
+  get size(): number {
+    return this.#byLane.size;
+  }
+
   /** Forgets all refusals. Returns whether there were any. */
   clear(): boolean {
     const hadAny = this.#byLane.size > 0;

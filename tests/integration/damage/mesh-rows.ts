@@ -1,7 +1,6 @@
 /** The rows of the table of damage for the files and objects that running nodes use. */
 import { mkdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { forgetWarnings } from "@meshwork/node/parts";
 import { vi } from "vitest";
 import { find, type Row } from "./row.js";
 import { type Answers, type Keeper, QUESTIONS, Shop } from "./shop.js";
@@ -14,7 +13,6 @@ type Question = keyof typeof QUESTIONS;
 async function ask(directory: string, keepers: readonly Keeper[], questions: readonly Question[]): Promise<Answers> {
   const shop = new Shop(directory);
   const answers: Answers = {};
-  forgetWarnings();
   try {
     for (const name of keepers) await shop.start(name);
     const needsTruck = questions.some((question) => ["names", "readings", "unsent"].includes(question));

@@ -52,6 +52,8 @@ const MAX_RETRY_MS = 60_000;
  * While archive objects are missing or damaged, the keeper checks at least this often whether they have been restored.
  */
 const REVIEW_MS = 300_000;
+/** A single failed probe of the bucket is not yet a problem. */
+const PROBED_OUTAGE_MS = 20_000;
 const CLOSING_MS = 5_000;
 /** Keepers that close together upload one after the other at this interval. */
 const CLOSING_STEP_MS = 300;
@@ -84,8 +86,6 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
   #round: Promise<void> | undefined;
   #wantsRound = false;
   #failure: { readonly error: string; readonly sinceMs: number } | undefined;
-  /** Whether the last failure was that the archive has another owner. */
-  #wasForeign = false;
   #retryAtMs = 0;
   #reviewAtMs = NEVER;
   #timer = { atMs: NEVER, cancel: () => {} };
@@ -108,13 +108,17 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     this.repair = new Repair(this.context, this.catalog);
     this.readBack = new ReadBack(this.catalog, this.repair, options.log);
     this.#expiry = new Expiry(this.context, this.catalog);
-    this.#inheritance = new Inheritance(this.context, this.#doubts > 0 && this.#file.state.highest === 0);
+    this.#inheritance = new Inheritance(this.context, this.#file, this.#doubts > 0 && this.#file.state.highest === 0);
     options.bucket.watch?.(options.key);
     this.refresh();
   }
 
   get events(): Position | undefined {
     return this.catalog.view?.readable;
+  }
+
+  get hasSeenBucket(): boolean {
+    return this.#file.hasSeenBucket;
   }
 
   get lost(): Position {
@@ -238,7 +242,10 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
       const willHeal = next === undefined && unknown === undefined && !view!.uploaded.contains(log.held);
       if (!willHeal && !view!.losses.every((loss) => this.repair.canReplace(loss))) {
         this.#reviewAtMs = host.clock.nowMs() + Math.min(REVIEW_MS, everyMs);
-        host.report({ kind: "damaged-archive", topic: key, error });
+        host.report(
+          { kind: "damaged-archive", topic: key, error },
+          () => this.#isOpen && this.catalog.lossError !== undefined,
+        );
       }
     }
     // If a lost object has been restored, block readers until the log has caught up with the bucket. Otherwise a read
@@ -323,11 +330,27 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     const error = cause instanceof MeshError ? cause : new MeshError("MESH_E_ARCHIVE", `${key}: ${cause}`, { cause });
     const isForeign = error instanceof ForeignArchive;
     if (this.#failure === undefined) this.#retryAtMs = host.clock.nowMs() + FIRST_RETRY_MS;
-    if (this.#failure === undefined || (isForeign && !this.#wasForeign))
-      host.report({ kind: isForeign ? "foreign-archive" : "cannot-keep", error });
-    this.#wasForeign = isForeign;
-    this.#failure = { error: error.detail ?? error.message, sinceMs: this.#failure?.sinceMs ?? host.clock.nowMs() };
+    const sinceMs = this.#failure?.sinceMs ?? host.clock.nowMs();
+    this.#failure = { error: error.detail ?? error.message, sinceMs };
+    const lasts = () => this.#isOpen && this.#failure?.sinceMs === sinceMs;
+    // Damaged objects make reads fail too, but they are a problem of their own.
+    if (this.#reviewAtMs === NEVER || error.message !== this.catalog.lossError?.message)
+      host.report({ kind: isForeign ? "foreign-archive" : "archive-fails", topic: key, error }, lasts);
     this.schedule();
+  }
+
+  get #isOpen(): boolean {
+    return !this.context.signal.aborted;
+  }
+
+  /** Call this every few seconds. A quiet topic sends no requests, so only the bucket's probes show an outage. */
+  tick(): void {
+    const { host, key, bucket } = this.context;
+    const { outage } = bucket;
+    this.schedule();
+    if (outage === undefined || outage.failingMs < PROBED_OUTAGE_MS || this.#failure !== undefined) return;
+    const lasts = () => this.#isOpen && (bucket.outage ?? this.#failure) !== undefined;
+    host.report({ kind: "archive-fails", topic: key, error: new MeshError("MESH_E_ARCHIVE", outage.error) }, lasts);
   }
 
   read(position: Position, options: HistoryOptions): ArchiveRead {
@@ -408,7 +431,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
       const events = `${waiting} ${waiting === 1 ? "event" : "events"} of ${key}`;
       const why = `the node closes, and ${url} has not confirmed ${events}; keep this disk`;
       const hint = "The keeper uploads the events after its next start.";
-      host.report({ kind: "unarchived-events", error: new MeshError("MESH_E_ARCHIVE", why, { hint }) });
+      host.report({ kind: "unarchived-events", topic: key, error: new MeshError("MESH_E_ARCHIVE", why, { hint }) });
     }
     this.#stop.abort(new MeshError("MESH_E_CLOSED", `the topic ${key}`));
     await Promise.all([uploading, this.#round, this.#catchUps.idle(), this.repair.idle(), this.catalog.idle()]);

@@ -38,6 +38,8 @@ export interface ArchiveOptions {
   };
   /** Creates the topic's folder on disk, and keeps this node's copy of the topic open until the node closes. */
   readonly keepOpen: () => Promise<unknown>;
+  /** Whether another topic shows if the bucket is the right one, so that an empty archive of this topic means nothing. */
+  readonly isAddressProven: () => boolean;
   /**
    * Called when the set of safely archived events may have grown. The log may then be able to delete further local
    * files.

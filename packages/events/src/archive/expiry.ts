@@ -88,11 +88,11 @@ export class Expiry {
       this.failure = undefined;
     } catch (error) {
       if (signal.aborted || !(error instanceof MeshError)) throw error;
-      if (this.failure === undefined) host.report({ kind: "cannot-keep", error });
       // Count the retry delay from now rather than from the start of the deletion, because a request to the bucket can
       // take a long time to fail.
       this.#ranAtMs = host.clock.nowMs();
       this.failure = { error: error.detail ?? error.message, sinceMs: this.failure?.sinceMs ?? this.#ranAtMs };
+      host.report({ kind: "expiry-fails", topic: key, error }, () => this.failure !== undefined && !signal.aborted);
     }
   }
 
@@ -158,7 +158,7 @@ export async function erase(options: OwnershipOptions, marker: string, proof: Pr
     await new Ownership(options).check(listing, true);
   } catch (error) {
     if (!(error instanceof ForeignArchive)) throw error;
-    return host.report({ kind: "foreign-archive", error });
+    return host.report({ kind: "archive-not-erased", topic: key, error });
   }
   const markers = listed.filter(
     (each) =>

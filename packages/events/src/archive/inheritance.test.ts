@@ -63,3 +63,22 @@ test("a keeper that restarts before it has ever reached its bucket still says th
     await mesh.sleep(20_000);
     expect(warningsOf(restarted)).toEqual([expect.stringMatching(/begins a new archive of shop\/sales/)]);
   }));
+
+test.each([
+  ["a quiet topic", { sales: { archive: true }, mails: { archive: true } }],
+  ["a pattern", { "*": { archive: true } }],
+])("only the first start says that an archive is empty, also with a group and %s", (_, keep) =>
+  VirtualMesh.test(async (mesh) => {
+    const counts = [];
+    for (const run of [1, 2, 3]) {
+      const office = mesh.start("office", { keep });
+      await office.append("sales", "tea");
+      await office.work("sales", { group: `fraud${run}` }, () => {});
+      await office.work("mails", { group: "send" }, () => {});
+      await mesh.sleep(20_000);
+      await office.close();
+      counts.push(office.logged.length);
+    }
+    expect(counts).toEqual([1, 0, 0]);
+  }),
+);

@@ -2,19 +2,21 @@
  * Warns when a keeper with an empty disk takes over an archive whose end nobody can confirm. No object refers to the
  * newest objects, so an unfinished copy of a bucket looks like a whole archive. The keeper that has uploaded the last
  * object knows where the archive ends, so no warning is needed while that keeper runs. A folder without any object
- * always gets a warning, because a wrong address or an empty mount point looks like a new archive.
+ * gets one warning in the life of the disk, because a wrong address or an empty mount point looks like a new archive.
  *
  * An `Archive` owns one instance, which has at most one timer.
  */
 import { MeshError } from "@meshwork/base";
 import type { View } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
+import type { StateFile } from "./state-file.js";
 
 /** A keeper that has just started gets this long to find the other keepers. */
 const FIND_KEEPERS_MS = 10_000;
 
 export class Inheritance {
   readonly #context: ArchiveContext;
+  readonly #file: StateFile;
   #isNew: boolean;
   #pending: { readonly view: View; readonly cancel: () => void } | undefined;
 
@@ -22,7 +24,8 @@ export class Inheritance {
    * `isNew` says that the keeper has no record of an object in the archive, and has yet to catch up with the bucket.
    * This still holds after a restart, if the keeper has stored events while its bucket was unreachable.
    */
-  constructor(context: ArchiveContext, isNew: boolean) {
+  constructor(context: ArchiveContext, file: StateFile, isNew: boolean) {
+    this.#file = file;
     this.#context = context;
     this.#isNew = isNew;
   }
@@ -31,14 +34,20 @@ export class Inheritance {
   onLooked(view: View): void {
     if (!this.#isNew) return;
     this.#isNew = false;
-    const { host, key, bucket } = this.#context;
-    if (view.objects.length === 0)
-      this.#warn(
-        "an archive is empty",
-        `this keeper begins a new archive of ${key} in ${bucket.url}; that is right for a new topic, but if the topic has an archive already, stop the keeper, and check the archive's address and that its disk is mounted`,
-      );
+    const { host } = this.#context;
+    if (view.objects.length === 0) this.#onEmpty();
     else if (!this.#hasUploader(view))
       this.#pending = { view, cancel: host.clock.inBackground(FIND_KEEPERS_MS, () => this.decide()) };
+  }
+
+  #onEmpty(): void {
+    const { key, bucket, isAddressProven } = this.#context;
+    if (this.#file.hasSeenBucket || isAddressProven()) return;
+    this.#file.storeEmpty();
+    this.#warn(
+      "an archive is empty",
+      `this keeper begins a new archive of ${key} in ${bucket.url}; that is right for a new topic, but if the topic has an archive already, stop the keeper, and check the archive's address and that its disk is mounted`,
+    );
   }
 
   #hasUploader({ keeper }: View): boolean {
@@ -63,6 +72,7 @@ export class Inheritance {
   #warn(summary: string, why: string): void {
     this.#context.host.report({
       kind: "unconfirmed-archive",
+      topic: this.#context.key,
       error: new MeshError("MESH_E_ARCHIVE", why, { summary }),
     });
   }

@@ -26,11 +26,14 @@ function parseState({ highest, isBehind }: Record<string, unknown>): ArchiveStat
 export class StateFile {
   readonly #file: SmallFile;
   state: ArchiveState = { highest: 0, isBehind: false };
+  #exists = false;
 
   constructor(folder: Folder) {
     this.#file = fileIn(folder);
     try {
-      this.state = this.#file.read(parseState) ?? this.state;
+      const stored = this.#file.read(parseState);
+      this.#exists = stored !== undefined;
+      this.state = stored ?? this.state;
     } catch {
       // The damaged file may have said that the log lacks archived events, and readers must not skip those. The keeper
       // therefore assumes so until it has compared its log with the bucket. It then writes the file again.
@@ -38,12 +41,27 @@ export class StateFile {
     }
   }
 
+  /** Whether the file shows that the keeper has compared its log with the bucket before. */
+  get hasSeenBucket(): boolean {
+    return this.#exists && !this.state.isBehind;
+  }
+
+  /** Records that the keeper has found the archive empty. */
+  storeEmpty(): void {
+    if (!this.#exists) this.#write(this.state);
+  }
+
   store(state: ArchiveState): void {
     invariant(state.highest >= this.state.highest, "the highest number of an archive only grows");
     if (state.highest === this.state.highest && state.isBehind === this.state.isBehind) return;
+    this.#write(state);
+  }
+
+  #write(state: ArchiveState): void {
     try {
       this.#file.write(state);
       this.state = state;
+      this.#exists = true;
     } catch {
       // Ignore the error, such as a full disk. `this.state` is unchanged, so the next call writes the file again.
     }

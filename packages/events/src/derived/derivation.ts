@@ -10,12 +10,12 @@
  * `DerivedTopics` owns each derivation and ends it with `close`. The callback processes one event at a time, and an
  * `Outbox` limits the buffered results.
  */
-import { backOffMs, isThenable, MeshError, pollUntil, RepeatLimit, sleep, unlessAborted } from "@meshwork/base";
+import { backOffMs, isThenable, MeshError, pollUntil, sleep, unlessAborted } from "@meshwork/base";
 import { type Clock, encodePosition, MAX_EVENT_BYTES } from "@meshwork/log";
 import { type EventLabels, type EventSource, encodeEvent, labelsForHeaders, MAX_EARLIER } from "@meshwork/protocol";
 import type { DeriveFunction, DeriveOptions } from "../api/types.js";
 import type { Groups } from "../groups/groups.js";
-import type { Notice } from "../notices.js";
+import { whileRepeated } from "../notices.js";
 import { PublishedProgress } from "../programs/published-progress.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { Topic } from "../topics/topic.js";
@@ -37,11 +37,8 @@ export interface DerivationOptions {
   readonly result: DeriveFunction;
 }
 
-/**
- * The minimum time between two reports of the same kind of problem. Without this limit, a callback that fails for every
- * event would cause a flood of reports.
- */
-const REPORT_EVERY_MS = 60_000;
+/** A stalled derivation fails again within this time after its pause. */
+const ATTEMPT_MS = 60_000;
 /**
  * After this many bytes of source events and results, the node writes a settling event, which lists all processed
  * source events. A node that takes over the derivation must read the last settling event and all results after it, so
@@ -74,7 +71,6 @@ export class Derivation {
   /** Undefined if the source cannot store the progress. Its keepers then track the read instead. */
   readonly #published: PublishedProgress | undefined;
   readonly #ties = new Ties();
-  readonly #reports = new RepeatLimit(REPORT_EVERY_MS);
 
   constructor(options: DerivationOptions) {
     this.#options = options;
@@ -110,13 +106,12 @@ export class Derivation {
 
   #run(): Promise<void> {
     const { topics, groups, from, to } = this.#options;
-    const stall = { kind: "derive-stalled", topic: to.key, source: from.key, eventId: undefined } as const;
     return withFencedWriter(
       {
         ...{ topics, groups, from, to, stopped: this.#stop.signal, pauses: PAUSES },
         onAsked: () => this.#resolveReady(),
         onFailed: (error) => this.#reportStall(undefined, error),
-        onLongPause: (error) => topics.host.report({ ...stall, error }),
+        onLongPause: (error, pauseMs) => this.#reportStall(undefined, error, pauseMs),
       },
       (writer) => this.#write(writer),
     );
@@ -247,7 +242,7 @@ export class Derivation {
     topics.delays.checkKeepers(to.key);
     const days = topics.delays.exceededDays(to.key, notBeforeMs);
     if (days !== undefined)
-      this.#report({ kind: "result-due-too-late", topic: to.key, source: from.key, eventId: event.id, days });
+      topics.host.report({ kind: "result-due-too-late", topic: to.key, source: from.key, eventId: event.id, days });
   }
 
   async #awaitCall(call: PromiseLike<unknown>, signal: AbortSignal): Promise<unknown> {
@@ -274,19 +269,16 @@ export class Derivation {
       // The callback `labels` computes the key and headers of a result. If it throws for a deletion, report the error
       // and skip the event. A deletion has no value, so a callback that needs the value would fail on every retry.
       if (!event.isDeletion) throw error;
-      this.#report({ kind: "deletion-not-derived", topic: to.key, source: from.key, eventId: event.id, error });
+      topics.host.report({ kind: "deletion-not-derived", topic: to.key, source: from.key, eventId: event.id, error });
       return {};
     }
   }
 
-  #reportStall(eventId: string | undefined, error: unknown): void {
-    const { from, to } = this.#options;
-    this.#report({ kind: "derive-stalled", topic: to.key, source: from.key, eventId, error });
-  }
-
-  #report(notice: Notice): void {
-    const { host } = this.#options.topics;
-    if (this.#reports.allows(notice.kind, host.clock.nowMs())) host.report(notice);
+  #reportStall(eventId: string | undefined, error: unknown, pauseMs: number = PAUSES.maxMs): void {
+    const { topics, from, to } = this.#options;
+    const isRecent = whileRepeated(topics.host.clock, pauseMs + ATTEMPT_MS);
+    const lasts = () => isRecent() && !this.isClosing;
+    topics.host.report({ kind: "derive-stalled", topic: to.key, source: from.key, eventId, error }, lasts);
   }
 }
 

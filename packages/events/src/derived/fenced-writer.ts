@@ -31,7 +31,7 @@ interface FencedOptions {
   readonly onAsked: (hasLease: boolean) => void;
   readonly onFailed: (error: unknown) => void;
   /** Called before a long pause, which begins if keepers have lost the events again and again. */
-  readonly onLongPause: (error: unknown) => void;
+  readonly onLongPause: (error: unknown, pauseMs: number) => void;
 }
 
 export interface FencedWriter {
@@ -80,7 +80,7 @@ export async function withFencedWriter(
     }
     if (clock.nowMs() - startedAtMs >= steadyMs) resetPauses();
     const longPause = stopped.aborted ? undefined : losses.takePause();
-    if (longPause !== undefined) options.onLongPause(longPause.error);
+    if (longPause !== undefined) options.onLongPause(longPause.error, longPause.ms);
     await sleep(clock, longPause?.ms ?? backOffMs(firstMs, maxMs, retries++), stopped);
   }
 }

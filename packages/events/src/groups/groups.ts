@@ -181,6 +181,12 @@ export class Groups {
     let leaderlessSinceMs: number | undefined;
     /** The name of the leader, if it runs a version from before key filters, pauses and delays. */
     let oldLeader: string | undefined;
+    const isMember = (): boolean => this.#memberships.has(membership);
+    const reportOld = (leader: string, lacks: "filters" | "pauses"): void =>
+      host.report(
+        { kind: "old-leader", topic: topic.key, group: join.group, leader, lacks },
+        () => isMember() && oldLeader !== undefined,
+      );
     const prefetchBytes = prefetches ? this.#prefetchBytesOf(join) : undefined;
     const worker = new GroupWorker({
       clock,
@@ -197,20 +203,14 @@ export class Groups {
         if (oldLeader === undefined || join.key === undefined)
           return this.#openToLeader(topic.key, leader, body, share.user);
         // Such a leader would send jobs of all keys, so the worker waits for another leader.
-        host.report({ kind: "old-leader", topic: topic.key, group: join.group, leader: oldLeader, lacks: "filters" });
+        reportOld(oldLeader, "filters");
         throw new MeshError("MESH_E_UNREACHABLE", `${oldLeader} knows no key filters`);
       },
       onJob: (job, answer) =>
         onJob(job, (result) => {
           const { error, pauseMs = join.backoff, isFinal } = result;
           if (oldLeader !== undefined && error !== undefined && (pauseMs !== undefined || isFinal))
-            host.report({
-              kind: "old-leader",
-              topic: topic.key,
-              group: join.group,
-              leader: oldLeader,
-              lacks: "pauses",
-            });
+            reportOld(oldLeader, "pauses");
           answer(result);
         }),
       onJoined: () => {
@@ -227,7 +227,10 @@ export class Groups {
         // another keeper takes over.
         leaderlessSinceMs ??= clock.nowMs();
         if (clock.nowMs() - leaderlessSinceMs >= JOINING_MS)
-          host.report({ kind: "no-leader", topic: topic.key, group: join.isAlone ? undefined : join.group, error });
+          host.report(
+            { kind: "no-leader", topic: topic.key, group: join.isAlone ? undefined : join.group, error },
+            () => isMember() && leaderlessSinceMs !== undefined,
+          );
       },
     });
     const leave = async (timeoutMs: number) => {

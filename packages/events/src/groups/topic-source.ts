@@ -3,6 +3,7 @@
 import { MeshError, type Share } from "@meshwork/base";
 import { Incarnations, Position, type ReadOffset } from "@meshwork/log";
 import { FAILED_HEADER, failedTopicOf, groupsTopicOf } from "@meshwork/protocol";
+import { whileRepeated } from "../notices.js";
 import { GroupPosition } from "../state/group-position.js";
 import { othersReadIncrements } from "../state/increments.js";
 import type { RecordPart, WorkerRef } from "../state/record-format.js";
@@ -41,6 +42,9 @@ const PROMPT_MS = 2_000;
 /** A leader waits this long for another keeper to confirm a dead letter. A silent keeper must not stop the group. */
 const LETTER_COPY_MS = 5_000;
 
+/** A record counts as full until its group has not met a limit for this long. */
+const RECORD_FULL_MS = 600_000;
+
 export interface TopicSourceOptions {
   readonly topics: Topics;
   /** The topic, as `<mesh>/<topic>`. */
@@ -61,7 +65,6 @@ export class TopicSource implements GroupSource {
   readonly #store: RecordStore;
   /** The Unix time at which the group's first worker reached this keeper. */
   readonly #askedAtMs: number;
-  readonly #warned = new Set<string>();
   #hasOpenedLetters = false;
   /** The node of a worker that the stored record lists. If all workers leave, the record still names that node. */
   #workerNode: string | undefined;
@@ -180,9 +183,8 @@ export class TopicSource implements GroupSource {
 
   onFull(part: RecordPart, isOmitted: boolean): void {
     const { topics, key: topic, group } = this.#options;
-    if (this.#warned.has(`${part} ${isOmitted}`)) return;
-    this.#warned.add(`${part} ${isOmitted}`);
-    topics.host.report({ kind: "group-record-full", topic, group, part, isOmitted });
+    const lasts = whileRepeated(topics.host.clock, RECORD_FULL_MS);
+    topics.host.report({ kind: "group-record-full", topic, group, part, isOmitted }, lasts);
   }
 
   finish(): Promise<void> {

@@ -217,8 +217,8 @@ async function save(read: NamedRead, store: RecordStore, position: Position): Pr
 }
 
 function reportIfNoKeeper({ topics, topic: { key }, end }: NamedRead): void {
-  if (end.signal.aborted || topics.kept.has(key) || topics.keepers.of(key).length > 0) return;
-  topics.host.report({ kind: "no-keeper", topic: key, isRemote: false });
+  const lasts = () => !end.signal.aborted && !topics.kept.has(key) && topics.keepers.of(key).length === 0;
+  if (lasts()) topics.host.report({ kind: "no-keeper", topic: key, isRemote: false }, lasts);
 }
 
 /** Calls the listener when the signal aborts, or at once if it has. Returns a function that removes the listener. */

@@ -6,6 +6,7 @@ import { isErrorCode, MeshError, siteTitle, sleep, unlessAborted, within } from 
 import { SITE_LIMITS, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import type { Completeness, CompletenessOptions, CompleteOptions, Sites, SitesOptions } from "../api/site-types.js";
 import type { PeerCall } from "../host.js";
+import { whileRepeated } from "../notices.js";
 import { meshOf } from "../topic-keys.js";
 import type { Replica } from "../topics/storage/replica.js";
 import type { Topics } from "../topics/topics.js";
@@ -112,7 +113,10 @@ export class RosterClient {
       for (;;) {
         const answer = await this.#completeness(topic, { ...options, signal }).catch((error: MeshError) => {
           if (error.code !== "MESH_E_NO_ROSTER") throw error;
-          host.report({ kind: "cannot-tell-complete", topic: realms.keyOf(topic, options.mesh), error });
+          host.report(
+            { kind: "cannot-tell-complete", topic: realms.keyOf(topic, options.mesh), error },
+            whileRepeated(host.clock),
+          );
         });
         if (answer?.isComplete) return answer;
         if (answer !== undefined) options.onProgress?.(answer);

@@ -17,6 +17,8 @@ export class RosterStore {
   readonly #host: EventsHost;
   readonly #signal: AbortSignal;
   readonly #read = new Position();
+  /** Whether the latest write has failed. */
+  #hasFailed = false;
 
   constructor(topic: Topic, host: EventsHost, signal: AbortSignal) {
     this.#topic = topic;
@@ -64,8 +66,11 @@ export class RosterStore {
     if (records.length === 0) return;
     try {
       await Promise.all(records.map((record) => this.#append(record)));
+      this.#hasFailed = false;
     } catch (error) {
-      if (!this.#signal.aborted) this.#host.report({ kind: "roster-not-written", error });
+      this.#hasFailed = true;
+      if (!this.#signal.aborted)
+        this.#host.report({ kind: "roster-not-written", error }, () => this.#hasFailed && !this.#signal.aborted);
       throw error;
     }
     await this.readDisk();

@@ -7,6 +7,7 @@
  */
 import { MeshError, type Share } from "@meshwork/base";
 import type { TableOptions, TopicTable } from "../api/types.js";
+import { EVENT_PROBLEMS } from "../problem-table.js";
 import { checkWritable, type Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { reportUnknown } from "../values/arguments.js";
@@ -106,6 +107,7 @@ export class Tables {
           summary: "the table cannot be forgotten",
           hint: "remove the table from --follow, MESH_FOLLOW or the option follow, and restart the node",
         });
+      this.#topics.host.problems.clear(EVENT_PROBLEMS["table-not-followed"], key);
       // If the handle's table has failed, the node may have closed that table, and opened the file again.
       const current = this.#open.get(key);
       if (current === undefined) return shared.table.view.file.discard();
@@ -213,7 +215,11 @@ export class Tables {
   }
 
   #reportUnfollowed(topic: string, why: string): void {
-    this.#topics.host.report({ kind: "table-not-followed", topic, why });
+    const lasts = () => {
+      const shared = this.#open.get(topic);
+      return this.#following.wants(topic) && !(shared?.handles === 0 && shared.table.isCurrent);
+    };
+    this.#topics.host.report({ kind: "table-not-followed", topic, why }, lasts);
   }
 
   #retryLater(): void {

@@ -11,7 +11,7 @@ import type { AppendOptions, Content } from "../api/types.js";
 import { INLINE_PACKER } from "../archive/packer.js";
 import { Events, type EventsOptions } from "../events.js";
 import type { EventsHost } from "../host.js";
-import type { Notice } from "../notices.js";
+import { type Notice, raiseNotice } from "../notices.js";
 import { readersOf } from "../values/user-values.js";
 import type { VirtualBucket } from "./virtual-bucket.js";
 import type { VirtualDrive } from "./virtual-drive.js";
@@ -54,6 +54,7 @@ export class VirtualNode {
   readonly network: VirtualNetwork;
   readonly events: Events;
   readonly host: EventsHost;
+  /** The notices of this node, without those that only repeat an open condition. */
   readonly notices: Notice[] = [];
   /** The lines that an operator would read about this node's problems. */
   readonly logged: ProblemLine[] = [];
@@ -141,13 +142,20 @@ export class VirtualNode {
         this.logged.push(line);
         for (const listener of this.#logListeners) listener(line);
       }),
-      report: (notice) => {
-        this.notices.push(notice);
-        this.onNotice?.(notice);
-      },
+      report: (notice: Notice, lasts?: () => boolean) => this.#report(notice, lasts),
     };
     this.events = new Events(this.host, options);
     void this.events.start();
+  }
+
+  #report(notice: Notice, lasts?: () => boolean): void {
+    const { name, members, logged } = this;
+    const nameOf = (id: string) => members.byId(id)?.name ?? id;
+    const reporter = { name, mesh: MESH, dataDir: "/data", nameOf, isAloneIn: () => this.host.members.isAloneIn(MESH) };
+    const lines = logged.length;
+    raiseNotice(this.host.problems, reporter, notice, lasts);
+    if (lasts === undefined || logged.length > lines) this.notices.push(notice);
+    this.onNotice?.(notice);
   }
 
   #setServesGroups(servesGroups: boolean): void {

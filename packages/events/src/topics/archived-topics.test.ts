@@ -23,7 +23,9 @@ const namesIn = ({ bucket }: VirtualMesh) => bucket.namesIn(FOLDER).filter((name
 const pathOf = (mesh: VirtualMesh, index: number) => `${FOLDER}/${namesIn(mesh).at(index)}`;
 const complaintsOf = ({ notices }: VirtualNode) =>
   notices.flatMap((each) =>
-    each.kind === "cannot-keep" || each.kind === "unarchived-events" || each.kind === "damaged-archive"
+    /^(archive-fails|expiry-fails|progress-unarchived|damaged-progress|disk-full|unarchived-events|damaged-archive)$/.test(
+      each.kind,
+    )
       ? `${each.error.message} ${each.error.hint}`
       : [],
   );

@@ -56,10 +56,10 @@ export class DelayChecks {
 
   /** Warns now and later if the topic has a keeper of an earlier version. Call this when a group holds events back. */
   watch(key: string): void {
-    const known = this.#earlierKeepers.get(key);
     const names = this.#update(key);
-    if (names !== "" && names !== known)
-      this.#options.host.report({ kind: "keeper-ignores-delays", error: ignoredBy(names, key) });
+    const lasts = () => this.#update(key) !== "";
+    if (names !== "")
+      this.#options.host.report({ kind: "keeper-ignores-delays", topic: key, error: ignoredBy(names, key) }, lasts);
   }
 
   /**
@@ -72,10 +72,7 @@ export class DelayChecks {
     if (members.byId(keeper)?.record.holdsDelays) return;
     const nowMs = clock.wallMs();
     const isDelayed = (event: Uint8Array) => (decodeEvent(event).notBeforeMs ?? 0) > nowMs;
-    if (!batches.some((batch) => labelledEventsOf(batch).some(isDelayed))) return;
-    // The entry may stem from a refused append, which has caused no warning.
-    this.#earlierKeepers.delete(key);
-    this.watch(key);
+    if (batches.some((batch) => labelledEventsOf(batch).some(isDelayed))) this.watch(key);
   }
 
   keepersChanged(): void {

@@ -40,10 +40,11 @@ import { DiskReserve } from "./storage/disk-reserve.js";
 import { diskOf, lacksInodes, reserveOf, TenantShare } from "./storage/disk-space.js";
 import { handOver, reportUnconfirmed } from "./storage/hand-over.js";
 import { LocalTopics } from "./storage/local-topics.js";
-import { Removals, TopicDeleted } from "./storage/removals.js";
+import { Removals } from "./storage/removals.js";
 import { Replica, type ReplicaContext } from "./storage/replica.js";
 import { Replicas } from "./storage/replicas.js";
 import { TopicFolders } from "./storage/topic-folders.js";
+import { ALL_TOPICS, UnopenedTopics } from "./storage/unopened-topics.js";
 import { type Topic, TopicHandle, type TopicParts } from "./topic.js";
 import { UnfinishedWork } from "./unfinished-work.js";
 
@@ -115,6 +116,7 @@ export class Topics {
   readonly groupCopies: GroupCopies | undefined;
   readonly retentionClock: RetentionClock;
   readonly partialBatches: PartialBatches;
+  readonly #unopened: UnopenedTopics;
   readonly #linked: LinkedTopics;
   readonly #searches: ArchiveSearches;
   readonly #indexCache = new IndexCache();
@@ -170,6 +172,7 @@ export class Topics {
       isArchived: (key) => kept.limitsOf(key)?.archive === true,
       isCompanion: (key) => rules.ownerOf(key) !== undefined,
     });
+    this.#unopened = new UnopenedTopics(host, replicas);
     const reserve = new DiskReserve(host, replicas);
     this.removals = new Removals({ host, kept, rules, folders, replicas, onRemoved: () => void this.#openForRules() });
     const receivers = new Receivers({ host, kept, realms, rights, passes, tenants, reserve, share, replicas });
@@ -184,6 +187,7 @@ export class Topics {
       retentionClock: this.retentionClock,
       ...{ host, kept, realms, rules, family, passes, folders, keepers, fileBytes, archiveEveryMs },
       isKeeper: (key) => rights.isKeeper(key),
+      hasSeenBucket: () => replicas.opened.some(({ archive }) => archive?.hasSeenBucket),
       keepOpen: (key) => replicas.open(key),
       indexCache: this.#indexCache,
       hasManyTopics: () => replicas.size > FEW_TOPICS,
@@ -201,7 +205,7 @@ export class Topics {
     this.#parts = {
       self: host.self.id,
       folders,
-      appends: new Appends(replicas, linked, reserve),
+      appends: new Appends(replicas, linked, reserve, this.#unopened),
       readings,
       replicas,
       kept,
@@ -266,8 +270,9 @@ export class Topics {
    * keeper.
    */
   async start(): Promise<void> {
-    const mistake = this.rights.mistakeIn(this.host.self.mesh);
-    if (mistake !== undefined) this.#cannotKeep(mistake);
+    const { mesh } = this.host.self;
+    const error = this.rights.mistakeIn(mesh);
+    if (error !== undefined) this.host.report({ kind: "types-in-open-mesh", error }, () => !this.realms.isClosed(mesh));
     if (this.kept.names.length + this.followed.length > 0)
       this.#cancelReport = this.host.clock.inBackground(RULES_MS, () => this.rights.reportGaps());
     await this.#openStored();
@@ -280,8 +285,13 @@ export class Topics {
   async #openStored(): Promise<void> {
     // Open the logs in the background, because opening a large log takes seconds. An append or read waits until its log
     // is open. If the opening has failed, the next append or read tries again.
-    for (const key of this.kept.named) this.replicas.open(key).catch((error) => this.#cannotKeep(error));
-    const keys = await this.#listed(this.folders.keys());
+    for (const key of this.kept.named) this.replicas.open(key).catch((error) => this.#cannotOpen(key, error));
+    const listing = this.folders.keys();
+    listing.then(
+      () => this.#unopened.opened(ALL_TOPICS),
+      () => {},
+    );
+    const keys = await this.#listed(listing);
     this.replicas.inherit(keys);
     // If the option `keep` covers a topic only through a wildcard, the topic is normally opened on first use. Open it
     // now if it has an archive, because it may have events to upload or to expire. Also open a topic that had an
@@ -301,9 +311,9 @@ export class Topics {
   }
 
   /** Reports a listing that has failed, and then resolves with no topics. */
-  #listed(listing: Promise<readonly string[]>): Promise<readonly string[]> {
+  #listed(listing: Promise<readonly string[]>, key = ALL_TOPICS): Promise<readonly string[]> {
     return listing.catch((error) => {
-      this.#cannotKeep(error);
+      this.#cannotOpen(key, error);
       return [];
     });
   }
@@ -324,7 +334,7 @@ export class Topics {
   /** Opens the topics that may have missing events, so that the node warns of them even if no program uses them. */
   async #openWithLosses(keys: readonly string[]): Promise<void> {
     for (const key of keys) {
-      const names = await this.#listed(this.folders.namesIn(key));
+      const names = await this.#listed(this.folders.namesIn(key), key);
       // A stored topic without any file in its folder has lost that folder.
       const isGone = names.length === 0 && (await this.folders.has(key));
       if (isGone || names.includes("missing") || names.includes("lost")) this.#openToPush(key);
@@ -356,17 +366,19 @@ export class Topics {
       if (replica.isSearching && meshOf(replica.key) === mesh) void replica.search();
   }
 
-  #cannotKeep(error: MeshError): void {
+  #cannotOpen(key: string, error: MeshError): void {
     this.#hasUnreadTopics ||= isDiskFault(error);
-    if (error instanceof TopicDeleted || error.code === "MESH_E_CLOSED") return;
-    this.host.report({ kind: "cannot-keep", error });
+    this.#unopened.failed(key, error);
   }
 
   #openToPush(key: string): void {
     const opening: Promise<unknown> = this.replicas
       .open(key)
-      .then((replica) => this.losses.check(replica))
-      .catch((error: MeshError) => this.#cannotKeep(error))
+      .then((replica) => {
+        this.#unopened.opened(key);
+        this.losses.check(replica);
+      })
+      .catch((error: MeshError) => this.#cannotOpen(key, error))
       .finally(() => this.#openingToPush.delete(opening));
     this.#openingToPush.add(opening);
   }
@@ -402,12 +414,13 @@ export class Topics {
       this.#hasUnreadTopics = false;
       void this.#openStored();
     }
+    if (checksFiles) this.#retry();
     this.retentionClock.tick();
     this.partialBatches.tick();
     for (const replica of this.replicas.opened) {
       const { activity, archive, log, unconfirmed } = replica;
       replica.applyLimits();
-      archive?.schedule();
+      archive?.tick();
       activity?.sample();
       unconfirmed.confirmations.storeIfDue();
       // Ignore disk errors here, because the next append or read reports them.
@@ -415,10 +428,20 @@ export class Topics {
     }
   }
 
+  /** Repeats what has failed, so that a problem also ends while no program uses its topic. */
+  #retry(): void {
+    this.groupCopies?.retry();
+    for (const key of this.#unopened.keys) {
+      if (key === ALL_TOPICS) void this.#openStored();
+      else this.#openToPush(key);
+    }
+  }
+
   sizes(): Record<string, number> {
     const { opened } = this.replicas;
     return {
       topicLogs: opened.length,
+      topicUnopened: this.#unopened.keys.size,
       topicLocalNames: this.local.size,
       topicIndexBytes: this.#indexCache.bytes,
       topicArchiveObjects: opened.reduce((sum, { archive }) => sum + (archive?.catalog.chain.objects.length ?? 0), 0),

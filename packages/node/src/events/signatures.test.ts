@@ -11,7 +11,6 @@ import { encodeTopicGive, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { MeshNode } from "../api/types.js";
 import { createSecretKeyFile, privateKeyOf, readSecretKey } from "../identity/secret-key.js";
-import { peerWarnings } from "../logging/peer-warnings.js";
 import { MemoryNodes } from "../testing/memory-nodes.js";
 import { provenTextsOf, textsOf } from "../testing/topic-texts.js";
 
@@ -70,7 +69,7 @@ test.each([
 });
 
 test("a keeper leaves out events of other writers with a wrong signature", async () => {
-  const warned = vi.spyOn(peerWarnings, "warnOnce").mockImplementation(() => {});
+  const warned = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   await push(await openPush(), batchOf("a"), batchOf("x", { id: office.id }));
   expect(await textsOf(office, "sales")).toEqual(["a"]);
   expect(warned).toHaveBeenCalledOnce();
@@ -78,7 +77,7 @@ test("a keeper leaves out events of other writers with a wrong signature", async
 });
 
 test("events that their writer stops signing are left out elsewhere, and hide no other events", async () => {
-  const warned = vi.spyOn(peerWarnings, "warnOnce").mockImplementation(() => {});
+  const warned = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   const stream = await openPush();
   await push(stream, batchOf("a"));
   const { id } = till;
@@ -91,6 +90,6 @@ test("events that their writer stops signing are left out elsewhere, and hide no
   // Sort the events, because their order is not fixed: `office` pushes its own event while `second` pulls the till's
   // event.
   await expect.poll(async () => (await provenTextsOf(second, "sales")).sort()).toEqual(["a", "c"]);
-  expect(warned.mock.calls.some(([, , { message }]) => message.includes(`${till.id} and no signature`))).toBe(true);
+  expect(warned.mock.calls.some(([message]) => message.includes(`${till.id} and no signature`))).toBe(true);
   warned.mockRestore();
 });

@@ -4,7 +4,6 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { ClosedMesh, listEachOther } from "../admission/testing/closed-mesh.js";
 import type { MeshNode, NodeOptions } from "../api/types.js";
 import { keptTopics } from "../config/kept-topics.js";
-import { peerWarnings } from "../logging/peer-warnings.js";
 import { MemoryNodes } from "../testing/memory-nodes.js";
 import { textsOf } from "../testing/topic-texts.js";
 
@@ -118,7 +117,6 @@ function attempt(work: () => unknown): unknown {
 }
 
 test("keepers copy from each other what the writers' passes allow", async () => {
-  vi.spyOn(peerWarnings, "warnOnce").mockImplementation(() => {});
   const open = await mesh.issuer({ keep: ["sales"] });
   const [till, desk] = [await join(open, "till"), await join(open, "desk")];
   await till.append("sales", "tea", { copies: 1 });
@@ -132,7 +130,6 @@ test("keepers copy from each other what the writers' passes allow", async () => 
 });
 
 test("a node of another type gets no event by saying that it keeps the topic", async () => {
-  const told = vi.spyOn(peerWarnings, "warnOnce").mockImplementation(() => {});
   const keeper = await mesh.issuer({ keep });
   const till = await join(keeper, "till", { keeperTypes: ["issuer"] });
   const spy = await join(keeper, "spy", { keep: ["sales"] });
@@ -141,7 +138,7 @@ test("a node of another type gets no event by saying that it keeps the topic", a
   await till.close();
   await keeper.close();
   expect(await textsOf(spy, "sales", { from: "disk" })).toEqual([]);
-  expect(told.mock.calls.some(([, , { message }]) => message.includes(`${spy.name} says that it keeps`))).toBe(true);
+  expect(warned.mock.calls.some(([message]) => message.includes(`${spy.name} says that it keeps`))).toBe(true);
 });
 
 test("in an open mesh, the keeper refuses all other nodes, and says why", async () => {

@@ -6,7 +6,6 @@ import { encodeTopicGive, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { ClosedMesh, listEachOther } from "../admission/testing/closed-mesh.js";
 import { loadIdentity } from "../identity/identity.js";
-import { peerWarnings } from "../logging/peer-warnings.js";
 import { provenTextsOf, textsOf } from "../testing/topic-texts.js";
 
 let mesh: ClosedMesh;
@@ -37,7 +36,7 @@ test("events of a writer that was removed, and whose issuer was removed, stay re
 });
 
 test("a keeper cannot invent a writer", async () => {
-  const warned = vi.spyOn(peerWarnings, "warnOnce").mockImplementation(() => {});
+  const warned = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   const dataDir = join(mesh.nodes.directory, "keeper");
   const nobody = loadIdentity(join(mesh.nodes.directory, "nobody"));
   const directory = join(dataDir, "topics", "m", "sales");
@@ -52,7 +51,7 @@ test("a keeper cannot invent a writer", async () => {
   expect(await provenTextsOf(page, "sales")).toEqual(["real"]);
   const second = await mesh.join(keeper.admission.invite(), { keep });
   await expect.poll(() => provenTextsOf(second, "sales")).toEqual(["real"]);
-  expect(warned.mock.calls.some(([, , { message }]) => message.includes(nobody.id))).toBe(true);
+  expect(warned.mock.calls.some(([message]) => message.includes(nobody.id))).toBe(true);
   warned.mockRestore();
 });
 

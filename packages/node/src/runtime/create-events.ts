@@ -4,7 +4,14 @@
 
 import { randomBytes } from "node:crypto";
 import { isLoopback } from "@meshwork/base";
-import { Events, type EventsHost, type EventsOptions, OpeningTimeouts } from "@meshwork/events";
+import {
+  Events,
+  type EventsHost,
+  type EventsOptions,
+  type Notice,
+  OpeningTimeouts,
+  raiseNotice,
+} from "@meshwork/events";
 import { excessOf, keepsTopic, rightsRuleFor, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { ATTR, SPAN } from "@meshwork/telemetry";
 import { SpanKind } from "@opentelemetry/api";
@@ -14,7 +21,7 @@ import { channelOf } from "../events/channels.js";
 import { HOST_CLOCK } from "../events/clock.js";
 import { dataFolder } from "../events/data-folder.js";
 import { onBrowserGone, watchHttpRequests } from "../events/http-clients.js";
-import { showNotice } from "../events/notices.js";
+import { logNotice } from "../events/notices.js";
 import { ThreadDeflater } from "../events/thread-deflater.js";
 import type { Leaf } from "../leaves/leaf.js";
 import type { MemberLeaves } from "../leaves/member-leaves.js";
@@ -87,9 +94,10 @@ function withRoster({ options, admissions }: NodeComponents, labels: OwnLabels):
 function hostOf(parts: NodeComponents, links: EventsLinks): EventsHost {
   const { name, identity, verifier, options } = parts;
   const { type, mesh, dataDir } = options;
-  const reporter = { name, mesh, dataDir, directories: links.member.directories };
   const { leaf } = links;
   const members = leaf?.members ?? links.leaves.among(membersOf(links));
+  const nameOf = (id: string) => members.byId(id)?.name ?? id;
+  const reporter = { name, mesh, dataDir, nameOf, isAloneIn: (each: string) => members.isAloneIn(each) };
   return {
     self: { id: identity.id, type, mesh, sign: (message) => identity.sign(message), verify: verifier.verify },
     clock: HOST_CLOCK,
@@ -105,7 +113,10 @@ function hostOf(parts: NodeComponents, links: EventsLinks): EventsHost {
     onClientGone: onBrowserGone,
     onBytesCopied: new ReadGarbage().add,
     problems: parts.problems,
-    report: (notice) => showNotice(reporter, notice),
+    report: (notice: Notice, lasts?: () => boolean) => {
+      raiseNotice(parts.problems, reporter, notice, lasts);
+      logNotice(name, notice);
+    },
   };
 }
 

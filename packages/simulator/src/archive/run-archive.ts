@@ -189,7 +189,10 @@ async function judgeRecovery(world: World, live: Reader): Promise<void> {
   const hasExpired = () => recovers(world, () => settled().length <= 1);
   if (await hasExpired()) return;
   // A keeper that has first started with a wrong clock doubts the right clock for a day, and says so.
-  if (keepers.some(({ node }) => node!.notices.some(({ kind }) => kind === "deletions-held"))) await mesh.sleep(DAY_MS);
+  if (
+    keepers.some(({ node }) => node!.notices.some(({ kind }) => kind === "clock-doubted" || kind === "archive-dropped"))
+  )
+    await mesh.sleep(DAY_MS);
   if (!(await hasExpired())) world.find("not-expired", `the bucket has ${numbers()}`);
 }
 

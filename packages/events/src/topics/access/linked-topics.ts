@@ -16,6 +16,7 @@ import { encodePosition, Incarnations, Position } from "@meshwork/log";
 import { encodeTopicRead, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { readHas } from "@meshwork/replicator";
 import type { EventsHost, KeeperRef } from "../../host.js";
+import { whileRepeated } from "../../notices.js";
 import { meshOf, nameOf } from "../../topic-keys.js";
 import type { TopicFolders } from "../storage/topic-folders.js";
 import type { TopicRealms } from "./realms.js";
@@ -91,7 +92,8 @@ export class LinkedTopics {
       const tookMs = host.clock.nowMs() - startedAtMs;
       if (tookMs >= Math.min(timeoutMs, meaning?.limitMs ?? timeoutMs))
         throw meaning?.error ?? unanswered(key, timeoutMs);
-      if (tookMs >= SILENT_MS) host.report({ kind: "no-keeper", topic: key, isRemote: true });
+      if (tookMs >= SILENT_MS)
+        host.report({ kind: "no-keeper", topic: key, isRemote: true }, whileRepeated(host.clock));
       await sleep(host.clock, RETRY_MS, signal);
     }
   }

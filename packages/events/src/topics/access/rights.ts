@@ -212,7 +212,10 @@ export class TopicRights {
     if (listed === undefined && readers === undefined && keeperTypes.length === 0) return true;
     const type = realms.provenTypeOf(keeper);
     if (!isAmong(listed, type)) return false;
-    if (!isAmong(readers, type)) host.report({ kind: "false-keeper", topic: key, keeper: keeper.name });
+    const isUnchanged = () =>
+      host.members.byId(keeper.id)?.record.bootNonce === keeper.record.bootNonce &&
+      isAmong(this.ruleOf(key)?.keepers, type);
+    if (!isAmong(readers, type)) host.report({ kind: "false-keeper", topic: key, keeper: keeper.name }, isUnchanged);
     return isAmong(readers, type) && (keeperTypes.length === 0 || isAmong(keeperTypes, type));
   }
 
@@ -223,11 +226,12 @@ export class TopicRights {
     for (const topic of kept.names) {
       if (topic.includes("@") || this.#kindOf(topic) !== "ordinary") continue;
       const { writers, readers } = kept.limitsOf(topic) ?? {};
-      const rule = this.ruleOf(topic);
-      if (rule === undefined && (writers ?? readers) !== undefined)
-        host.report({ kind: "unsigned-lists", topic, writers, readers, keeper: host.self.type });
+      const lacksRule = () => this.ruleOf(topic) === undefined;
+      if (lacksRule() && (writers ?? readers) !== undefined)
+        host.report({ kind: "unsigned-lists", topic, writers, readers, keeper: host.self.type }, lacksRule);
     }
-    for (const [topic, why] of this.forbidden()) host.report({ kind: "forbidden-topic", topic, why });
+    for (const [topic, why] of this.forbidden())
+      host.report({ kind: "forbidden-topic", topic, why }, () => this.forbidden().has(topic));
   }
 
   /**

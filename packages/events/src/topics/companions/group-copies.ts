@@ -69,6 +69,8 @@ interface State {
   isRestored: boolean;
   /** Whether a read has already waited for the backup in the bucket without receiving it. */
   hasWaited: boolean;
+  /** Whether the latest round has failed. */
+  hasFailed?: boolean;
   readonly ownership: Ownership;
   fetching?: Promise<Found> | undefined;
   round?: Promise<void> | undefined;
@@ -166,7 +168,12 @@ export class GroupCopies {
     state.fetching ??= this.#fetch(key, state);
     state.round ??= state.fetching
       .then((found) => this.#upload(key, state, found))
-      .catch((error: Error) => this.#report(key, error))
+      .then(
+        () => {
+          state.hasFailed = false;
+        },
+        (error: Error) => this.#report(key, state, error),
+      )
       .finally(() => {
         state.fetching = state.round = undefined;
       });
@@ -188,7 +195,8 @@ export class GroupCopies {
         const { bytes, copy } = await this.#download(key, name);
         // If the backup is gone, another keeper has replaced it. The next listing will show the new backup.
         hasVanished ||= bytes === undefined;
-        if (bytes !== undefined && copy === undefined) this.#report(key, new Error(`${name} is damaged`));
+        if (bytes !== undefined && copy === undefined)
+          this.#options.host.report({ kind: "damaged-progress", topic: key, url: this.#bucket.url, name });
         found.set(name, copy === undefined ? "unreadable" : await this.#store(key, copy));
       }
     }
@@ -247,10 +255,20 @@ export class GroupCopies {
         await deleteObject({ bucket: this.#bucket, key, signal }, other, { ...replaced, name: other });
   }
 
-  #report(key: string, cause: Error): void {
-    if (this.#end.signal.aborted || cause instanceof TopicDeleted || cause instanceof ForeignArchive) return;
+  /** Repeats the rounds that have failed. */
+  retry(): void {
+    for (const [key, { hasFailed }] of [...this.#states]) if (hasFailed) void this.#run(key);
+  }
+
+  #report(key: string, state: State, cause: Error): void {
+    state.hasFailed = !(this.#end.signal.aborted || cause instanceof TopicDeleted || cause instanceof ForeignArchive);
+    if (!state.hasFailed) return;
     const why = `the copy of ${key} in ${this.#bucket.url}: ${cause instanceof MeshError ? cause.detail : cause.message}`;
-    this.#options.host.report({ kind: "cannot-keep", error: new MeshError("MESH_E_ARCHIVE", why, { cause }) });
+    const error = new MeshError("MESH_E_ARCHIVE", why, { cause });
+    this.#options.host.report(
+      { kind: "progress-unarchived", topic: key, error },
+      () => this.#states.get(key)?.hasFailed === true,
+    );
   }
 
   async close(): Promise<void> {

@@ -113,17 +113,17 @@ export class PassCheck {
         this.#signal,
       );
     const left = lacking();
-    const wasReported = this.countLacking(replica) >= left.length;
     this.#checked.set(replica, { lacking: left, keepers });
     if (left.length < lacked) {
       await passes.sync(key, wanted);
       this.#reportRepair(key);
     }
-    if (wasReported) return;
+    if (left.length === 0) return;
     const writers = left.length === 1 ? `the writer ${left[0]}` : `${left.length} writers`;
     const why = `${passes.pathOf(key)} lacks the pass of ${writers}, so readers of ${key} cannot verify their events`;
     const hint = "Start another keeper of the topic or the writer, or restore the file from a backup.";
-    host.report({ kind: "cannot-keep", error: new MeshError("MESH_E_UNPROVEN_EVENTS", why, { hint }) });
+    const error = new MeshError("MESH_E_UNPROVEN_EVENTS", why, { hint });
+    host.report({ kind: "missing-passes", topic: key, error }, () => replica.isOpen && this.countLacking(replica) > 0);
   }
 
   #reportRepair(key: string): void {

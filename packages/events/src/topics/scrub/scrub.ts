@@ -247,7 +247,7 @@ export class Scrub {
     if (this.#stop.signal.aborted || removals.refusalOf(key) !== undefined) return;
     const code = cause instanceof MeshError ? cause.code : "MESH_E_DATA_DIR";
     const why = `the scrub cannot check ${key}: ${(cause as MeshError).detail ?? textOf(cause)}`;
-    host.report({ kind: "cannot-keep", error: new MeshError(code, why, { cause }) });
+    host.report({ kind: "scrub-skipped", topic: key, error: new MeshError(code, why, { cause }) });
     // An outage of the bucket or another owner is no damage, and has its own alert.
     if (code !== "MESH_E_ARCHIVE") this.#count(key);
   }

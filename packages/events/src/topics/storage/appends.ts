@@ -10,17 +10,20 @@ import type { LinkedTopics } from "../access/linked-topics.js";
 import type { DiskReserve } from "./disk-reserve.js";
 import type { Replica } from "./replica.js";
 import type { Replicas } from "./replicas.js";
+import type { UnopenedTopics } from "./unopened-topics.js";
 
 export class Appends {
   readonly #replicas: Replicas;
   readonly #linked: LinkedTopics;
   readonly #reserve: DiskReserve;
+  readonly #unopened: UnopenedTopics;
   /** Counts, for each topic, the appends that wait for the topic's log to open or for disk space. */
   readonly #waiting = new Map<string, number>();
   /** The latest attempt to free disk space (`DiskReserve.makeRoom`) that an append has had to wait for. */
   #room: Promise<void> | undefined;
 
-  constructor(replicas: Replicas, linked: LinkedTopics, reserve: DiskReserve) {
+  constructor(replicas: Replicas, linked: LinkedTopics, reserve: DiskReserve, unopened: UnopenedTopics) {
+    this.#unopened = unopened;
     this.#reserve = reserve;
     this.#replicas = replicas;
     this.#linked = linked;
@@ -40,6 +43,7 @@ export class Appends {
       },
       (error) => {
         this.#count(key, -1);
+        if (error.code === "MESH_E_DATA_DIR") this.#unopened.failed(key, error);
         done(error, "", 0);
       },
     );

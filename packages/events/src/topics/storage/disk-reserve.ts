@@ -34,6 +34,8 @@ export class DiskReserve {
   #nextTightRoundAtMs = Number.NEGATIVE_INFINITY;
   #watched = 0;
   #isShort = false;
+  /** Whether the node has refused events since `watch` last found room. */
+  #refuses = false;
 
   constructor(host: EventsHost, replicas: Replicas) {
     this.#host = host;
@@ -53,9 +55,14 @@ export class DiskReserve {
     const space = this.#replicas.ready(key)?.space;
     if (space?.isFresh && !space.isShort) return undefined;
     return this.#check(key).catch((error: MeshError) => {
-      if (error.code === "MESH_E_OVERLOADED") this.#host.report({ kind: "cannot-keep", error });
+      if (error.code === "MESH_E_OVERLOADED") this.#report(error);
       throw error;
     });
+  }
+
+  #report(error: MeshError): void {
+    this.#host.report({ kind: "disk-full", error }, () => this.#refuses);
+    this.#refuses = true;
   }
 
   async #check(key: string): Promise<void> {
@@ -109,7 +116,8 @@ export class DiskReserve {
     if (short !== undefined) await this.makeRoom(short.space);
     for (const { replica, listener } of [...this.#listeners]) if (!replica.space.takesCopies) listener();
     const refusal = await this.#refusalAmong(kept);
-    if (refusal !== undefined) this.#host.report({ kind: "cannot-keep", error: refusal });
+    if (refusal === undefined) this.#refuses = false;
+    else this.#report(refusal);
     if ((refusal !== undefined) === this.#isShort) return;
     this.#isShort = refusal !== undefined;
     this.#host.members.setServesGroups(!this.#isShort);

@@ -7,6 +7,7 @@
 import { MeshError } from "@meshwork/base";
 import type { DiskSpace, Folder } from "@meshwork/log";
 import type { EventsHost } from "../../host.js";
+import { whileRepeated } from "../../notices.js";
 
 const RESERVE_BYTES = 1024 ** 3;
 /**
@@ -19,6 +20,8 @@ const FLOOR_SHARE = 0.02;
 const MIN_FREE_FILES = 8;
 /** The result of a check of the free disk space is reused for this long. */
 export const CHECK_MS = 1_000;
+/** A linked mesh tries again within this time while the keeper refuses its events. */
+const REFUSING_MS = 600_000;
 
 export type MeasuredFolder = Pick<Folder, "path" | "space">;
 
@@ -97,7 +100,7 @@ export class TenantShare {
     const option = `keep["${realm.slice(realm.indexOf("/") + 1)}/*"].bytes`;
     const why = `the events of ${realm} take ${mib(bytes)}, and ${mib(space.freeBytes)} are free; set ${option}`;
     const error = new MeshError("MESH_E_OVERLOADED", why);
-    this.#host.report({ kind: "tenant-full", realm, error });
+    this.#host.report({ kind: "tenant-full", realm, error }, whileRepeated(this.#host.clock, REFUSING_MS));
     throw error;
   }
 }

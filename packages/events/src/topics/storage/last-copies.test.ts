@@ -14,7 +14,7 @@ const keeping = (sales: KeepLimits) => ({ keep: { sales }, fileBytes: 500, archi
 const onDisk = (node: VirtualNode) => textsOf(node, "sales", { from: "disk" });
 const bytesAt = async (node: VirtualNode) => (await node.events.figures())[0]!.bytes;
 const warningsOf = ({ notices }: VirtualNode) =>
-  notices.flatMap((each) => (each.kind === "deletions-held" ? each.error.message : []));
+  notices.flatMap((each) => (["clock-doubted", "archive-dropped"].includes(each.kind) ? each.error.message : []));
 
 async function sell(mesh: VirtualMesh, node: VirtualNode, count: number, key?: string): Promise<void> {
   for (let n = 0; n < count; n++) {

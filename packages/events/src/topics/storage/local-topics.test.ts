@@ -38,7 +38,7 @@ test("without its list, a local topic is neither deleted nor sent", () =>
       mesh.machine("shop").drive.textsAt("").set(file, "{");
     shop = mesh.start("shop");
     await mesh.sleep(60_000);
-    expect(shop.notices.map(({ kind }) => kind)).toContain("cannot-keep");
+    expect(shop.notices.map(({ kind }) => kind)).toContain("local-topics-unreadable");
     expect([await shop.events.storedTopics(), await office.events.storedTopics()]).toEqual([[name], [SITES_TOPIC]]);
   }));
 

@@ -7,7 +7,7 @@
  *
  * `Topics` owns this class. The pool `topics` limits its size. A node without local topics never reads the file.
  */
-import { invariant, MeshError, type Share } from "@meshwork/base";
+import { attempt, invariant, MeshError, type Share } from "@meshwork/base";
 import { type Position, SmallFile } from "@meshwork/log";
 import { isLocalTopic, localTopicOf } from "@meshwork/protocol";
 import type { KeepLimits } from "../../api/types.js";
@@ -70,7 +70,10 @@ export class LocalTopics {
     try {
       return isLocalTopic(key) && this.all.size > 0 ? this.#byName.get(nameOf(key)) : undefined;
     } catch (error) {
-      this.#host.report({ kind: "cannot-keep", error: this.#asDiskError(error) });
+      this.#host.report(
+        { kind: "local-topics-unreadable", error: this.#asDiskError(error) },
+        () => attempt(() => this.all) === undefined,
+      );
       return undefined;
     }
   }

@@ -63,7 +63,7 @@ test("a node that was off removes its unsent events, and a keeper of the deleted
     await mesh.start("till").append("sales", "tea", { copies: 1 });
     await eventually(mesh, () => expect(foldersOf(mesh, "till")).toEqual(["sales"]));
     expect(foldersOf(mesh, "office")).toEqual(["sales"]);
-    expect(office.notices.filter(({ kind }) => kind === "cannot-keep")).toEqual([]);
+    expect(office.notices.filter(({ kind }) => kind === "removal-fails" || kind === "topic-unopened")).toEqual([]);
   }));
 
 test.each([0, 3, 8, 15, 30])("a removal is finished after a crash %i ms into it, even if the rule is gone", (ms) =>

@@ -215,7 +215,10 @@ export class Removals {
       const where = (cause as MeshError).code === "MESH_E_ARCHIVE" ? "in the archive" : "on this disk";
       const why = `a deleted topic is still ${where}, and the node tries again: ${textOf(cause)}`;
       if (!this.#isClosed)
-        host.report({ kind: "cannot-keep", error: new MeshError("MESH_E_DATA_DIR", why, { cause }) });
+        host.report(
+          { kind: "removal-fails", error: new MeshError("MESH_E_DATA_DIR", why, { cause }) },
+          () => this.isBusy,
+        );
     } finally {
       this.#running = undefined;
     }

@@ -5,7 +5,7 @@
  */
 
 import { join } from "node:path";
-import { MeshError } from "@meshwork/base";
+import type { MeshError } from "@meshwork/base";
 import { type Batch, INCARNATION_BYTES, type IndexCache, type Log, Position, writerOf } from "@meshwork/log";
 import { type KeeperTrouble, parseTopicKey } from "@meshwork/protocol";
 import {
@@ -19,6 +19,7 @@ import {
 import type { KeepLimits } from "../../api/types.js";
 import type { Archive } from "../../archive/archive.js";
 import type { EventsHost, KeeperRef } from "../../host.js";
+import { whileRepeated } from "../../notices.js";
 import type { RetentionClock } from "../../retention-clock.js";
 import { meshOf, nameOf, tenantOf } from "../../topic-keys.js";
 import { REFUSED_MS } from "../access/linked-topics.js";
@@ -55,9 +56,11 @@ export interface ReplicaContext {
   readonly retentionClock: RetentionClock;
   readonly fileBytes: number | undefined;
   readonly archiveEveryMs: number | undefined;
-  /** Creates a topic's folder, and keeps this node's copy of the topic open until the node closes. */
   /** Whether this node keeps the topic, and the rules allow that. */
   readonly isKeeper: (key: string) => boolean;
+  /** Whether this node has compared the log of any topic with the bucket before. */
+  readonly hasSeenBucket: () => boolean;
+  /** Creates a topic's folder, and keeps this node's copy of the topic open until the node closes. */
   readonly keepOpen: (key: string) => Promise<unknown>;
   readonly indexCache: IndexCache;
   readonly partialBatches: PartialBatches;
@@ -116,7 +119,9 @@ export class Replica {
     host.leaf?.uses(nameOf(key));
     let replica: Replica | undefined;
     const freedBytes = () => (replica === undefined ? 0 : replica.#freedBytes);
-    const space = new TopicSpace({ folder: diskOf(host, key), clock: host.clock, freedBytes, onShort });
+    const onFailed = (error: Error): void =>
+      host.report({ kind: "write-fails", topic: key, error }, () => replica?.isOpen === true && space.isFailing);
+    const space = new TopicSpace({ folder: diskOf(host, key), clock: host.clock, freedBytes, onShort, onFailed });
     await space.measure();
     const hasFewInodes = space.last !== undefined && lacksInodes(space.last);
     const { fileBytes = fileBytesFor(ownBytesOn(space.last), kept.limitsOf(key), hasFewInodes) } = context;
@@ -130,6 +135,8 @@ export class Replica {
       wantsArchive: kept.limitsOf(key)?.archive === true,
       archive: () => replica?.archive,
     });
+    // If the log fails to open, that failure is the problem, and its damage is reported again at the next attempt.
+    const isOpening = whileRepeated(host.clock);
     const log = await folders.openLog(
       key,
       {
@@ -145,7 +152,8 @@ export class Replica {
           const all = damaged.get(file) ?? new Position();
           all.merge(lost);
           damaged.set(file, all);
-          host.report({ kind: "damaged-file", topic: key, file: join(folders.of(key).path, file) });
+          const lasts = () => (replica === undefined ? isOpening() : replica.#missesEvents);
+          host.report({ kind: "damaged-file", topic: key, file: join(folders.of(key).path, file) }, lasts);
           replica?.replicator.lost(lost);
           replica?.archive?.refresh();
         },
@@ -174,7 +182,7 @@ export class Replica {
     const partOf = (bytes: number) => context.family.limitOf(key, bytes);
     this.#leaveFamily = context.family.add(key, log);
     const ruleDays = () => this.ruleDays.days;
-    const onDeletedForRoom = () => this.#reportDeletion();
+    const onDeletedForRoom = () => host.report({ kind: "deleted-for-room", topic: key, folder: folders.of(key).path });
     this.#retention =
       limits &&
       new Retention({
@@ -189,7 +197,7 @@ export class Replica {
         clock: host.clock,
         onShortHistory,
         onDeletedForRoom,
-        onDelayed: (dueMs) => host.report({ kind: "kept-for-delays", topic: key, dueMs }),
+        onDelayed: (dueMs) => this.#reportDelay(dueMs),
       });
     this.replicator = this.#createReplicator();
     this.ruleDays = new RuleDays({
@@ -251,6 +259,7 @@ export class Replica {
     this.#guard.check(this.#hasAgeLimit);
     this.ruleDays.check();
     this.#retention?.tick();
+    if (this.space.isFailing) void this.space.measure();
   }
 
   /**
@@ -277,15 +286,26 @@ export class Replica {
     return log.bytes < before;
   }
 
-  #reportDeletion(): void {
-    const { host, folders } = this.#context;
-    const why = `the disk of ${folders.of(this.key).path} is nearly full, so the node has deleted the oldest events of ${this.key} before their time`;
-    host.report({ kind: "cannot-keep", error: new MeshError("MESH_E_DATA_DIR", why) });
+  /** Retention deletes the oldest file first, so that file holds the delayed job. */
+  #reportDelay(dueMs: number): void {
+    const { host } = this.#context;
+    const [file] = this.log.fileNames;
+    const lasts = () => this.isOpen && this.log.fileNames[0] === file && host.clock.wallMs() < dueMs;
+    host.report({ kind: "kept-for-delays", topic: this.key, dueMs }, lasts);
   }
 
   #openArchive(fileBytes: number): Archive | undefined {
     const { key, log, limits, replicator } = this;
-    const { host, passes, folders, archiveEveryMs: everyMs, keepOpen, retentionClock } = this.#context;
+    const {
+      host,
+      passes,
+      folders,
+      archiveEveryMs: everyMs,
+      keepOpen,
+      retentionClock,
+      rules,
+      hasSeenBucket,
+    } = this.#context;
     if (!limits?.archive || host.bucket === undefined) return undefined;
     return openArchive({
       ...{ host, key, log, replicator, passes, fileBytes, everyMs, retentionClock },
@@ -294,6 +314,7 @@ export class Replica {
       maxBytes: limits.bytes,
       maxAgeMs: () => topicLimitsOf(limits, this.ruleDays.days)?.maxAgeMs,
       keepOpen: () => keepOpen(key),
+      isAddressProven: () => rules.ownerOf(key) !== undefined || hasSeenBucket(),
       onSettled: () => void this.#retention?.idle().then(() => this.#isClosed || this.#retention?.apply()),
     });
   }
@@ -366,8 +387,10 @@ export class Replica {
       onNoKeeper: () => {
         // Report nothing if this node is a leaf that has no home. Such a leaf cannot tell whether the topic has a
         // keeper.
-        if (host.leaf === undefined || host.members.knows(meshOf(key)))
-          host.report({ kind: "no-keeper", topic: key, isRemote, ...(host.leaf && { isLeaf: true }) });
+        if (host.leaf !== undefined && !host.members.knows(meshOf(key))) return;
+        const isWaiting = whileRepeated(host.clock);
+        const lasts = () => isWaiting() && this.replicator.keepers.length === 0;
+        host.report({ kind: "no-keeper", topic: key, isRemote, ...(host.leaf && { isLeaf: true }) }, lasts);
       },
       refusal: () => this.#refusal,
       isKeeper: () => this.replicator.options.keeps && this.#context.isKeeper(key),
@@ -387,7 +410,16 @@ export class Replica {
   /** Warns the operator if events are missing. */
   reportMissing(): void {
     const count = this.missingEvents;
-    if (count > 0) this.#context.host.report({ kind: "missing-events", topic: this.key, count });
+    if (count > 0)
+      this.#context.host.report({ kind: "missing-events", topic: this.key, count }, () => this.#missesEvents);
+  }
+
+  get isOpen(): boolean {
+    return !this.#isClosed;
+  }
+
+  get #missesEvents(): boolean {
+    return this.isOpen && this.missingEvents > 0;
   }
 
   /** The number of events that the log has lost and not received again. */
@@ -445,7 +477,8 @@ export class Replica {
   }
 
   #reportFailure(keeper: string, error: unknown): void {
-    this.#context.host.report({ kind: "replication-failed", topic: this.key, keeper, error });
+    const lasts = () => this.isOpen && this.replicator.refusals.size > 0;
+    this.#context.host.report({ kind: "replication-failed", topic: this.key, keeper, error }, lasts);
   }
 
   /** Returns the name of the writer with the most stored events. */

@@ -62,7 +62,9 @@ export class TopicGuard implements DeletionGuard {
     if (!this.lacksArchive) return;
     const why = `this node has archived ${key}, and now runs without that archive, so it deletes none of the topic's events until you run mesh archive forget ${nameOf(key)}`;
     const hint = "If the archive was dropped by mistake, keep the topic with archive again.";
-    host.report({ kind: "deletions-held", error: new MeshError("MESH_E_ARCHIVE", why, { hint }) });
+    host.report({ kind: "archive-dropped", topic: key, error: new MeshError("MESH_E_ARCHIVE", why, { hint }) }, () =>
+      hasArchived(folder),
+    );
   }
 
   /** Call this when the log has opened, and every few seconds. */

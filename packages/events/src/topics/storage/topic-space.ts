@@ -32,6 +32,8 @@ export interface TopicSpaceOptions {
   readonly freedBytes: () => number;
   /** Called when a write finds that the disk is low on space. */
   readonly onShort: (space: TopicSpace) => void;
+  /** Called when a write of events has failed. */
+  readonly onFailed: (error: Error) => void;
 }
 
 export class TopicSpace {
@@ -44,6 +46,8 @@ export class TopicSpace {
   #measuredAtMs = Number.NEGATIVE_INFINITY;
   /** How many more bytes the topic may write before the free space is measured again. */
   #unmeasuredBytes = 0;
+  /** Says why the latest write of events has failed. Only a later write shows that a broken disk works again. */
+  #failure: "full" | "broken" | undefined;
 
   constructor(options: TopicSpaceOptions) {
     this.#options = options;
@@ -52,6 +56,10 @@ export class TopicSpace {
   /** The last measurement of the disk's free space. */
   get last(): DiskSpace | undefined {
     return this.#space;
+  }
+
+  get isFailing(): boolean {
+    return this.#failure !== undefined;
   }
 
   get isFresh(): boolean {
@@ -114,6 +122,8 @@ export class TopicSpace {
     this.#space = await this.#options.folder.space();
     this.#measuredAtMs = this.#options.clock.nowMs();
     this.#unmeasuredBytes = UNMEASURED_SHARE * (this.writableBytes - (this.#space ? floorOf(this.#space) : 0));
+    if (this.isFailing && this.isNearFloor) this.#failure = "full";
+    else if (this.#failure === "full") this.#failure = undefined;
   }
 
   /**
@@ -127,7 +137,9 @@ export class TopicSpace {
       list: () => disk.list(),
       create: async (name, content) => {
         if (name.endsWith(".index")) await checkFloor(this.#options.folder, content.length);
-        return guarded(name, await disk.create(name, content));
+        const creating = disk.create(name, content);
+        if (name.endsWith(".log")) creating.catch(this.#onFailed);
+        return guarded(name, await creating);
       },
       open: async (name) => guarded(name, await disk.open(name)),
       remove: (name) => disk.remove(name),
@@ -145,11 +157,24 @@ export class TopicSpace {
         const length = lengthOf(bytes);
         this.#unmeasuredBytes -= length;
         // Fast path: for nearly every write, the last measurement of the free space is recent and leaves enough room.
-        if (this.#unmeasuredBytes >= 0 && this.isFresh) return file.write(bytes, at);
-        return this.#admit(length).then(() => file.write(bytes, at));
+        const hasRoom = this.#unmeasuredBytes >= 0 && this.isFresh;
+        const writing = hasRoom ? file.write(bytes, at) : this.#admit(length).then(() => file.write(bytes, at));
+        writing.then(this.#onWritten, this.#onFailed);
+        return writing;
       },
     };
   }
+
+  readonly #onWritten = (): void => {
+    this.#failure = undefined;
+  };
+
+  readonly #onFailed = (error: Error): void => {
+    this.#options.onFailed(error);
+    this.#failure = "broken";
+    // The measurement shows whether the disk is merely full.
+    void this.measure();
+  };
 
   async #admit(bytes: number): Promise<void> {
     await this.measure();

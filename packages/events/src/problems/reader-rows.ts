@@ -1,0 +1,142 @@
+/** The problems of readers, tables and derived topics. */
+import { MeshError, PEER_LINES_PER_HOUR } from "@meshwork/base";
+import { textOf } from "../values/user-values.js";
+import type { OfTopic, Rows } from "./row.js";
+
+type OfDerived<Facts> = OfTopic<{ source: string } & Facts>;
+
+export const READER_ROWS = {
+  "events-lost": {
+    policy: "incident",
+    severity: "warning",
+    code: "MESH_E_EVENTS_LOST",
+    alert: "M022",
+    meaning: "A reader has gone on without events that its keepers have lost.",
+    advice: "`mesh complete TOPIC` says which nodes may still have the events.",
+    describe: ({ reader, error }: OfTopic<{ reader: string; error: MeshError }>, { name }) => ({
+      about: reader,
+      extent: error.lost?.count,
+      error: new MeshError(error.code, `${error.detail}; ${reader} on ${name} goes on without them`, {
+        hint: error.hint,
+      }),
+    }),
+  },
+  "unclear-position": {
+    policy: "incident",
+    severity: "warning",
+    code: "MESH_E_EVENTS_LOST",
+    linesPerHour: PEER_LINES_PER_HOUR,
+    meaning:
+      "No keeper can tell which events of a writer a reader's position covers, so the reader may get some events again.",
+    advice: "Let the program recognise a repeat by the event's `id`.",
+    describe: ({ topic, writer }: OfTopic<{ writer: string }>) => ({
+      about: writer,
+      summary: "a reader may get events twice",
+      why: `no keeper of ${topic} can tell which events of the writer ${writer} a reader has read, because the events between them are lost`,
+      hint: "a program recognises a repeat by its `id`",
+    }),
+  },
+  "reader-used-twice": {
+    policy: "incident",
+    severity: "warning",
+    code: "MESH_E_BAD_OPTION",
+    meaning: "Two programs have used the same named reader at once, so both get the same events.",
+    advice: "Run one program under each name, or use a group.",
+    describe: ({ topic, reader, otherNode }: OfTopic<{ reader: string; otherNode: string }>, node) => ({
+      about: reader,
+      summary: "two programs share a reader's name",
+      why: `while ${node.name} reads ${topic} as ${reader}, a program on ${node.nameOf(otherNode)} uses or changes that reader too`,
+      hint: "both programs get the same events; run one program under each name, or use a group",
+    }),
+  },
+  "ended-by-deletion": {
+    policy: "incident",
+    severity: "warning",
+    code: "MESH_E_REFUSED",
+    meaning: "A rule has deleted a topic, so a group's worker or a derivation has ended.",
+    advice: "Stop the program, or restart it after you have allowed the topic's name again.",
+    describe: ({ topic, what, error }: OfTopic<{ what: string; error: MeshError }>, { name }) => ({
+      about: what,
+      error: new MeshError(error.code, `${name}: ${what} of ${topic} has ended, because ${error.detail}`),
+    }),
+  },
+  "listener-threw": {
+    policy: "incident",
+    severity: "warning",
+    code: "MESH_E_LISTENER_FAILED",
+    meaning: "A program's listener of a table has thrown. The table goes on.",
+    advice: "Catch the error in the listener.",
+    describe: ({ error }: { error: unknown }, { name }) => ({
+      why: `${name}: a listener of a table: ${textOf(error)}`,
+      thrown: error,
+    }),
+  },
+  "table-missed-events": {
+    policy: "incident",
+    severity: "warning",
+    code: "MESH_E_OVERLOADED",
+    meaning: "A keeper has deleted changes that a table never got, so the table may lack keys or have old values.",
+    advice: "Keep the topic with `compact` instead of a limit, and set the lost keys again.",
+    describe: ({ topic, keeper }: OfTopic<{ keeper: string }>) => ({
+      why: `the table ${topic} may lack keys or have old values, because a limit of bytes or days at ${keeper} has deleted events that the table never got, or their loss was accepted; keep the topic with { compact: true } instead of a limit, and set the lost keys again`,
+    }),
+  },
+  "table-not-followed": {
+    policy: "condition",
+    severity: "warning",
+    code: "MESH_E_REFUSED",
+    meaning: "The node no longer follows a table, so its copy gets old while no program has the table open.",
+    advice: "Remove the cause that the message names, or remove the copy with `mesh table NAME --forget`.",
+    ends: "the node follows the table again, or has forgotten it",
+    describe: ({ topic, why }: OfTopic<{ why: string }>, { name }) => ({
+      summary: "a table is not followed",
+      why: `${name} does not follow ${topic}: ${why}`,
+      hint: "its copy gets old while no program has it open; `mesh table NAME --forget` removes a copy that you do not need",
+    }),
+  },
+  "derive-stalled": {
+    policy: "condition",
+    severity: "warning",
+    code: "MESH_E_LISTENER_FAILED",
+    meaning:
+      "A derived topic does not grow, because the program's function fails or its results cannot be stored. No event is skipped.",
+    advice: "Repair the function, or the cause that the message names.",
+    ends: "the derivation has not failed for 90 s, or is closed",
+    describe: ({ topic, source, eventId, error }: OfDerived<{ eventId: string | undefined; error: unknown }>, node) => {
+      const what =
+        eventId === undefined ? "does not grow now" : `waits for the result of event ${eventId} of ${source}`;
+      const { code, detail } =
+        error instanceof MeshError ? error : new MeshError("MESH_E_LISTENER_FAILED", textOf(error));
+      return {
+        about: `from ${source}`,
+        // A pause because of a costly uplink is worse than the failures that have led to it.
+        extent: Number(code === "MESH_E_COSTLY_UPLINK"),
+        error: new MeshError(code, `${node.name}: ${topic} ${what}: ${detail}`),
+        thrown: error,
+      };
+    },
+  },
+  "deletion-not-derived": {
+    policy: "incident",
+    severity: "warning",
+    code: "MESH_E_LISTENER_FAILED",
+    meaning:
+      "A key was deleted in the source of a derived topic, but the function `labels` has given no key for that deletion.",
+    advice: "Let `labels` handle events with `isDeletion`, and delete the key in the derived topic yourself.",
+    describe: ({ topic, source, eventId, error }: OfDerived<{ eventId: string; error: unknown }>, { name }) => ({
+      why: `${name}: ${topic} does not get the deletion ${eventId} of ${source}, because labels has failed for it (see isDeletion): ${textOf(error)}`,
+      thrown: error,
+    }),
+  },
+  "result-due-too-late": {
+    policy: "incident",
+    severity: "warning",
+    code: "MESH_E_BAD_OPTION",
+    meaning: "A result of `derive` is due so late that its topic's rule may delete it before.",
+    advice: "Raise the rule's days, or let `labels` return a shorter delay.",
+    describe: ({ topic, source, eventId, days }: OfDerived<{ eventId: string; days: number }>, { name }) => ({
+      why: `${name}: the rule for ${topic} deletes events after ${days} days, so it may delete the result of the event ${eventId} of ${source} before that result is due`,
+      hint: "raise the rule's days, or let the option labels of derive return a shorter delay",
+    }),
+  },
+} satisfies Rows;
