@@ -22,7 +22,7 @@ spec:
       securityContext: { runAsNonRoot: true, fsGroup: 1000, seccompProfile: { type: RuntimeDefault } }
       containers:
         - name: node
-          image: meshwork:0.6.0
+          image: meshwork:0.7.0
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env:
             - { name: MESH_ID, value: mesh1 }
@@ -62,7 +62,7 @@ spec:
       securityContext: { runAsNonRoot: true, fsGroup: 1000, seccompProfile: { type: RuntimeDefault } }
       containers:
         - name: node
-          image: meshwork:0.6.0
+          image: meshwork:0.7.0
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env:
             - { name: MESH_ID, value: mesh1 }

@@ -8,7 +8,10 @@ import { OUTAGE_METHOD } from "./outage-table.mjs";
 const OTHER_FIGURES = new URL("./other-measurements.txt", import.meta.url);
 
 /** When the work on each version began, newest first. */
-const VERSIONS = [["0.6.0", "2026-12-28T07:01:51Z"]];
+const VERSIONS = [
+  ["0.7.0", "2026-12-31T00:00:00Z"],
+  ["0.6.0", "2026-12-28T07:01:51Z"],
+];
 
 /**
  * @param {any} report The report that `npm run bench` writes.

@@ -86,7 +86,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     meanwhile: [[/^mesh read/, until("mesh read orders | grep sequence")]],
     after: ["node bridge.mjs to-topic copy SALES", until("mesh read copy | grep tea")],
     skipped: [
-      ["needs the npm registry", "npm install ./meshwork-0.6.0.tgz @nats-io/transport-node @nats-io/jetstream"],
+      ["needs the npm registry", "npm install ./meshwork-0.7.0.tgz @nats-io/transport-node @nats-io/jetstream"],
     ],
   },
   "docs/how-to/clients.md": {
@@ -184,7 +184,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
         `printf 'MESH1_SEED=%s@mesh1-seed:4711\\nMESH2_SEED=%s@mesh2-seed:4711\\n' "$id1" "$id2" > .env`,
         "docker compose up -d --scale mesh1-compute=3",
         "docker compose exec console cat .mesh/console.json",
-        'id=$(docker run --rm -u "$(id -u)" -v "$PWD:/keys" --entrypoint mesh meshwork:0.6.0 key new /keys/seed.key)',
+        'id=$(docker run --rm -u "$(id -u)" -v "$PWD:/keys" --entrypoint mesh meshwork:0.7.0 key new /keys/seed.key)',
       ],
       [
         "needs Kubernetes",
@@ -192,7 +192,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
         'kubectl create configmap mesh1 --from-literal=seeds="$id@mesh1-seed:4711"',
         "kubectl apply -f deploy/kubernetes.yaml",
         "kubectl get pods",
-        'kubectl run console --image=meshwork:0.6.0 --command -- mesh console --mesh mesh1 --seed "$id@mesh1-seed:4711" --port 7080',
+        'kubectl run console --image=meshwork:0.7.0 --command -- mesh console --mesh mesh1 --seed "$id@mesh1-seed:4711" --port 7080',
         "kubectl exec console -- cat .mesh/console.json",
         "kubectl port-forward pod/console 7080",
       ],
@@ -224,17 +224,17 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     skipped: [
       [
         "the suite `install`",
-        "npm install ./meshwork-0.6.0.tgz",
+        "npm install ./meshwork-0.7.0.tgz",
         "npm install git+ssh://git@example.com/meshwork.git",
         "npm run pack",
       ],
       [
         "the suite `installers`",
-        "dpkg -i meshwork_0.6.0_amd64.deb",
+        "dpkg -i meshwork_0.7.0_amd64.deb",
         "mesh init --ticket-file shop.ticket --service",
-        "tar -xf meshwork-0.6.0-linux-x64.tar.gz -C /opt",
+        "tar -xf meshwork-0.7.0-linux-x64.tar.gz -C /opt",
         "ln -s /opt/meshwork/bin/mesh /usr/local/bin/mesh",
-        "rm -r /opt/meshwork && tar -xf meshwork-0.6.0-linux-x64.tar.gz -C /opt",
+        "rm -r /opt/meshwork && tar -xf meshwork-0.7.0-linux-x64.tar.gz -C /opt",
         "systemctl try-restart 'meshwork@*' 'meshwork-console@*'",
       ],
     ],
@@ -335,7 +335,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
   },
   "docs/internals/releasing.md": {
     before: CHECKOUT,
-    skipped: [["publishes a version", "git tag v0.6.0 && git push origin v0.6.0"]],
+    skipped: [["publishes a version", "git tag v0.7.0 && git push origin v0.7.0"]],
   },
   "docs/internals/simulation.md": {
     before: CHECKOUT,

@@ -9,8 +9,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
-/** The commits of versions 0.1 to 0.5.0, with which later versions must stay compatible. */
-export const RELEASED_COMMITS = ["fc2857f", "748fcc80", "957e41d9", "45e3e005", "2699efa6"];
+/** The commits of versions 0.1 to 0.6.0, with which later versions must stay compatible. */
+export const RELEASED_COMMITS = ["fc2857f", "748fcc80", "957e41d9", "45e3e005", "2699efa6", "82638226"];
 /** The released versions that can store events in topics. */
 export const COMMITS_WITH_TOPICS = RELEASED_COMMITS.slice(RELEASED_COMMITS.indexOf("957e41d9"));
 /** The first released version, with which benchmarks compare. */

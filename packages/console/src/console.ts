@@ -150,7 +150,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   });
   const leaveMeshIntake = node.takeTelemetry((kind, body) => intake.takeFromMesh(kind, body));
   const hub = new StreamHub({ model, maxClients: limits.maxStreamClients ?? 32, tickMs: limits.streamTickMs });
-  const version = options.version ?? "0.6.0";
+  const version = options.version ?? "0.7.0";
   const changes = directory === undefined ? undefined : new ChangeRecord(node, directory, problems);
   const firstLookMs = limits.firstLookMs ?? 1_000;
   const app = createApi({ model, people, oidc, changes, firstLookMs, version }, onInternal);
