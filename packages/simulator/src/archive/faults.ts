@@ -1,5 +1,6 @@
 /** Injects random faults into the archive simulation. The faults hit machines, disks, the network and the bucket. */
 import { backUp, restore, type UploadFault, type VirtualMachine } from "@meshwork/events/testing";
+import { archivedText } from "./archived-text.js";
 import { BUCKET_FOLDER, type Fault, TOPIC, type World } from "./world.js";
 
 type Files = ReadonlyMap<string, Uint8Array>;
@@ -25,7 +26,6 @@ const tagsIn = (files: Files): string[] =>
   );
 
 export class Faults {
-  readonly counts: Record<string, number> = {};
   readonly #world: World;
   readonly #backups = new Map<VirtualMachine, { readonly files: Files; readonly passes: string | undefined }>();
   /** By this time, all requests that a fault has delayed have completed or failed. */
@@ -39,7 +39,7 @@ export class Faults {
   }
 
   #count(fault: string, target: string): void {
-    this.counts[fault] = (this.counts[fault] ?? 0) + 1;
+    this.#world.faults[fault] = (this.#world.faults[fault] ?? 0) + 1;
     this.#world.log(`FAULT ${fault} ${target}`);
   }
 
@@ -181,8 +181,8 @@ export class Faults {
   }
 
   /**
-   * Replaces the files of the simulated topic on a machine. If that removes the last copy of an event that any keeper
-   * had, the event is added to `destroyed`. The simulation's checks then do not report that event as lost.
+   * Replaces the files of the simulated topic on a machine. An event is added to `destroyed` if afterwards neither a
+   * keeper nor a sound bucket has it.
    */
   async #setDisk(machine: VirtualMachine, files: Files): Promise<void> {
     const { mesh, keepers, destroyed } = this.#world;
@@ -191,6 +191,7 @@ export class Faults {
     await restore(mesh, machine.name, TOPIC, files);
     if (files.size === 0) machine.drive.textsAt("topics/shop").clear();
     const left = (await Promise.all(keepers.map((keeper) => this.#filesOf(keeper)))).flatMap(tagsIn);
-    for (const tag of before) if (!left.includes(tag)) destroyed.add(tag);
+    const archived = this.#world.plan.loss === "damage" ? "" : archivedText(mesh);
+    for (const tag of before) if (!left.includes(tag) && !archived.includes(tag)) destroyed.add(tag);
   }
 }

@@ -4,6 +4,7 @@
  */
 import type { VirtualNode } from "@meshwork/events/testing";
 import { writerOf } from "@meshwork/log";
+import { IN_ORDER, WHOLE_HISTORY } from "./excuses.js";
 import { type Sale, TOPIC, type World } from "./world.js";
 
 /**
@@ -51,9 +52,9 @@ export class Reader {
       const highest = this.#highest.get(incarnation) ?? 0;
       world.log(`${this.#name} gets ${tag}${missed > 0 ? `, missed ${missed}` : ""}`);
       if (this.#tags.has(tag)) world.find("duplicated", `${this.#name} gets ${tag} again`);
-      if (n < highest && this.#expectsOrder) world.find("order", `${this.#name} gets ${tag} late`);
-      if (n < highest && !this.#missed.get(from.id))
-        world.find("order", `${this.#name} gets ${tag} late, and missed has not announced it`);
+      const isAnnounced = Boolean(this.#missed.get(from.id));
+      if (world.cases.violates(IN_ORDER, { world, isAnnounced }, n < highest))
+        world.find("order", `${this.#name} gets ${tag} late${isAnnounced ? "" : ", and missed has not announced it"}`);
       this.#tags.add(tag);
       this.#highest.set(incarnation, Math.max(n, highest));
       this.#missed.set(from.id, (this.#missed.get(from.id) ?? 0) + missed);
@@ -61,16 +62,6 @@ export class Reader {
       const pauseMs = this.isSlow ? world.mesh.random.pick(PAUSES_MS) : 0;
       if (pauseMs > 0) await node.life.sleep(pauseMs);
     }
-  }
-
-  /**
-   * Whether each writer's events must arrive in order. They may arrive out of order after a keeper has lost events, or
-   * while it catches up with other keepers.
-   */
-  get #expectsOrder(): boolean {
-    const { keepers, loss, faults, isRace } = this.#world.plan;
-    const disturbing = ["lost-disk", "backup", "replacement", ...(keepers > 1 ? ["kill", "stop", "split"] : [])];
-    return loss === "none" && !isRace && !faults.some((fault) => disturbing.includes(fault));
   }
 
   /**
@@ -87,18 +78,21 @@ export class Reader {
   }
 
   lacking(sales: readonly Sale[]): Sale[] {
-    return sales.filter((sale) => this.#world.mustExist(sale) && !this.#tags.has(sale.tag));
+    const world = this.#world;
+    return sales.filter(
+      (sale) => !world.destroyed.has(sale.tag) && !world.hasExpired(sale) && !this.#tags.has(sale.tag),
+    );
   }
 
-  /**
-   * Reports a failure if the reader lacks any of these events. A missing event is excused only if the archive's bucket
-   * is damaged and the read has reported the loss in `missed`.
-   */
+  /** Reports a failure if the reader lacks any of these events without an excuse. */
   expect(verdict: string, sales: readonly Sale[]): void {
     const lacking = this.lacking(sales);
     const isCounted = ({ writer }: Sale) =>
       lacking.filter((sale) => sale.writer === writer).length <= (this.#missed.get(writer) ?? 0);
-    const tags = lacking.filter((sale) => !(this.#world.hasDamage && isCounted(sale))).map(({ tag }) => tag);
+    const world = this.#world;
+    const isSkipped = (sale: Sale) =>
+      world.cases.violates(WHOLE_HISTORY, { world, sale, isCounted: isCounted(sale) }, !this.#tags.has(sale.tag));
+    const tags = sales.filter(isSkipped).map(({ tag }) => tag);
     if (tags.length > 0) this.#world.find(verdict, `${this.#name} lacks ${tags.join(" ")}`);
   }
 }

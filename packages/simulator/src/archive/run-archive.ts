@@ -18,6 +18,8 @@
 import { ARCHIVE_FAULTS, type ArchiveFault, backUp } from "@meshwork/events/testing";
 import { catchingRejections } from "../events/run-events.js";
 import { silentDamage } from "../events/silent-damage.js";
+import type { PromiseCounts } from "../excuses.js";
+import { RECOVERS } from "./excuses.js";
 import { Faults } from "./faults.js";
 import { sell, temptKeeper } from "./last-copies.js";
 import { Reader } from "./reader.js";
@@ -60,6 +62,7 @@ export interface ArchiveResult {
    * upload at the same time.
    */
   readonly twins: number;
+  readonly promises: PromiseCounts;
   readonly faults: Readonly<Record<string, number>>;
   readonly trace: readonly string[] | undefined;
 }
@@ -87,7 +90,15 @@ export async function runArchive({ seed, omit, traced }: ArchiveOptions): Promis
   const objects = storedAtMs.size;
   const twins = objects - new Set([...storedAtMs.keys()].map(numberOf)).size;
   const { findings, confirmed, trace } = world;
-  return { failure: findings[0], events: confirmed.length, objects, twins, faults: faults.counts, trace };
+  return {
+    failure: findings[0],
+    events: confirmed.length,
+    objects,
+    twins,
+    faults: world.faults,
+    promises: world.cases.counts,
+    trace,
+  };
 }
 
 const numberOf = (name: string): string => name.split("-")[0]!;
@@ -137,7 +148,7 @@ async function play(world: World, faults: Faults, second: SecondMesh): Promise<v
     if (step === liveFrom) void follow();
     if (step === slowFrom) slowRead = slow.readAllOf(random.pick(keepers).node!);
     await faults.next();
-    second.startIfDue(faults.counts);
+    second.startIfDue(world.faults);
   }
   live.isSlow = slow.isSlow = false;
   // Crash the writers. Otherwise they would resend events that the keepers have deleted too early, and so hide that
@@ -146,6 +157,8 @@ async function play(world: World, faults: Faults, second: SecondMesh): Promise<v
   if (liveHosts === writers) writers.splice(0, writers.length, world.add("page"));
   await faults.end();
   await Promise.all([slowRead, second.done]);
+  // A damaged archive is taken to break this promise, because waiting for its recovery would only cost time.
+  world.cases.violates(RECOVERS, world, world.hasDamage);
   if (!world.hasDamage) await judgeRecovery(world, live);
   isFollowing = false;
   for (const machine of mesh.machines) if (machine.isRunning) await world.stop(machine);

@@ -4,6 +4,7 @@
  */
 import { type MachineOptions, type VirtualMachine, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
 import { Random } from "@meshwork/protocol/testing";
+import { Cases } from "../excuses.js";
 
 export const TOPIC = "sales";
 export const BUCKET_FOLDER = `shop/${TOPIC}`;
@@ -70,6 +71,9 @@ export class World {
    * is identified by the text in its body, such as `<sale 7>`.
    */
   readonly destroyed = new Set<string>();
+  /** Counts the faults that have happened so far, by their kind. */
+  readonly faults: Record<string, number> = {};
+  readonly cases = new Cases();
   readonly findings: string[] = [];
   readonly trace: string[] | undefined;
   hasDamage = false;
@@ -146,12 +150,8 @@ export class World {
     });
   }
 
-  /**
-   * Whether this event must still exist. It may be gone only if a fault has destroyed its last copy, or if it has
-   * expired.
-   */
-  mustExist({ tag, atMs }: Sale): boolean {
-    return !this.destroyed.has(tag) && (this.plan.loss !== "expiry" || this.nowMs - atMs < MAX_AGE_MS);
+  hasExpired({ atMs }: Pick<Sale, "atMs">): boolean {
+    return this.plan.loss === "expiry" && this.nowMs - atMs >= MAX_AGE_MS;
   }
 
   log(line: string): void {

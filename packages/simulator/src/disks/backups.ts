@@ -5,13 +5,15 @@
 import { folderOfTopic, textsOf, VirtualMesh } from "@meshwork/events/testing";
 import { openLog } from "@meshwork/log/testing";
 import { Random } from "@meshwork/protocol/testing";
+import type { Cases } from "../excuses.js";
 import { backUpDrive, restoreDrive } from "./drive-backup.js";
+import { HAS_OLD_EVENTS } from "./excuses.js";
 
 const KEEP = { prices: { compact: true }, sales: { bytes: 6_000 } };
 const STILL_KEYS = 5;
 
 /** Resolves with a description of each failed check. Every third seed allows the snapshot only two open log files. */
-export async function runBackup(seed: number): Promise<string[]> {
+export async function runBackup(seed: number, cases: Cases): Promise<string[]> {
   const faults: string[] = [];
   await VirtualMesh.test(async (mesh) => {
     const random = new Random(seed, "backup");
@@ -57,7 +59,7 @@ export async function runBackup(seed: number): Promise<string[]> {
     const sales = (await textsOf(restored, "sales", { from: "disk" })).map(Number);
     if (sales.some((n, index) => n !== sales[0]! + index)) faults.push(`the sales have a gap: ${sales}`);
     if (!(sales.at(-1)! >= countBefore - 1)) faults.push(`sale ${countBefore - 1} is missing`);
-    if (maxOpenFiles === undefined && sales[0]! >= countAfter)
+    if (cases.violates(HAS_OLD_EVENTS, { holdsAllFiles: maxOpenFiles === undefined }, sales[0]! >= countAfter))
       faults.push("the sales from before the backup are missing");
     const inLog = new Map<string | undefined, number>();
     for await (const { key, json } of restored.read<number>("prices", { live: false })) inLog.set(key, json());

@@ -2,14 +2,17 @@
  * A till sells while its keeper is away, and its card turns read-only at a random moment. The till restarts at random.
  * It must still deliver each sale that it has confirmed. Later the card is writable again, as after a copy to a new one.
  */
+
 import { textsOf, VirtualMesh } from "@meshwork/events/testing";
+import type { Cases } from "../excuses.js";
+import { DELIVERS } from "./excuses.js";
 
 const TOPIC = "sales";
 /** In this time, a till finds a keeper that has returned, and sends it all events. */
 const DELIVERY_MS = 120_000;
 
 /** Resolves with a description of each failed check. */
-export async function runReadOnlyCard(seed: number): Promise<string[]> {
+export async function runReadOnlyCard(seed: number, cases: Cases): Promise<string[]> {
   const faults: string[] = [];
   await VirtualMesh.test(async (mesh) => {
     const { random } = mesh;
@@ -38,7 +41,8 @@ export async function runReadOnlyCard(seed: number): Promise<string[]> {
       await mesh.sleep(DELIVERY_MS);
       const found = await textsOf(office, TOPIC, { from: "disk" });
       const kept = found.filter((text) => confirmed.includes(text));
-      if (kept.join() !== confirmed.join()) faults.push(`${when}, the keeper has ${kept} instead of ${confirmed}`);
+      if (cases.violates(DELIVERS, undefined, kept.join() !== confirmed.join()))
+        faults.push(`${when}, the keeper has ${kept} instead of ${confirmed}`);
     };
 
     await sell(random.int(5));

@@ -1,4 +1,6 @@
 /** Runs one schedule in which a single machine depends on its own disk. The seed also chooses the scenario. */
+
+import { Cases, type PromiseCounts } from "../excuses.js";
 import { runBackup } from "./backups.js";
 import { DISK_FAULTS, type DiskFault } from "./planted-faults.js";
 import { runReadOnlyCard } from "./read-only-card.js";
@@ -14,12 +16,18 @@ export interface DisksOptions {
 
 export interface DisksResult {
   readonly failure: string | undefined;
+  readonly promises: PromiseCounts;
   readonly faults: Readonly<Record<string, number>>;
 }
 
 export async function runDisks({ seed, omit }: DisksOptions): Promise<DisksResult> {
   const [name, run] = SCENARIOS[seed % SCENARIOS.length]!;
   const restore = omit && DISK_FAULTS[omit]();
-  const findings = await run(Math.ceil(seed / SCENARIOS.length)).finally(restore);
-  return { failure: findings.length === 0 ? undefined : `${name}: ${findings.join("; ")}`, faults: { [name]: 1 } };
+  const cases = new Cases();
+  const findings = await run(Math.ceil(seed / SCENARIOS.length), cases).finally(restore);
+  return {
+    failure: findings.length === 0 ? undefined : `${name}: ${findings.join("; ")}`,
+    faults: { [name]: 1 },
+    promises: cases.counts,
+  };
 }

@@ -5,6 +5,8 @@
 import { VirtualMesh } from "@meshwork/events/testing";
 import { COPY_SUFFIX, DamagedFile, SmallFile, STORED_KINDS, type StoredKind } from "@meshwork/log";
 import type { Random } from "@meshwork/protocol/testing";
+import type { Cases } from "../excuses.js";
+import { REPAIRED_OR_REPORTED } from "./excuses.js";
 
 /** One kind for each way in which a small file is stored and recovered. */
 const KINDS: readonly StoredKind[] = ["clients", "identity", "rules", "homes", "findings", "activity"];
@@ -12,7 +14,7 @@ const NAME = "small.json";
 const ROUNDS = 12;
 
 /** Resolves with a description of each failed check. */
-export async function runSmallFiles(seed: number): Promise<string[]> {
+export async function runSmallFiles(seed: number, cases: Cases): Promise<string[]> {
   const faults: string[] = [];
   await VirtualMesh.test(async (mesh) => {
     const { random } = mesh;
@@ -35,7 +37,7 @@ export async function runSmallFiles(seed: number): Promise<string[]> {
       const found = tokenIn(file);
       const mayBeGone = damaged.length === names.length || (losesPower && skipsSync);
       const isTold = found instanceof DamagedFile || (found === undefined && (file.isLost || recovery === "cache"));
-      if (found !== token && !(mayBeGone && isTold))
+      if (cases.violates(REPAIRED_OR_REPORTED, undefined, found !== token && !(mayBeGone && isTold)))
         faults.push(`${kind} gives ${found} instead of ${token}, after damage to ${damaged.length} files`);
     }
     await node.close();

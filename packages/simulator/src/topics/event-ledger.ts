@@ -8,6 +8,7 @@
 import { BATCH_MARKER, batchLength, decodeBatch, eventsOf, isSigned } from "@meshwork/log";
 import { type SimulatedDisk, testVerify } from "@meshwork/log/testing";
 import { valueIn } from "./event-value.js";
+import { DURABLE, type Fate, HAS_COPIES, KEEPS_LAST_COPY, SKIPS_NOTHING } from "./excuses.js";
 import type { TopicMachine } from "./topic-machine.js";
 import type { TopicWorld } from "./topic-world.js";
 import { nameOf } from "./trace.js";
@@ -27,11 +28,8 @@ interface Deletion {
 export class EventLedger {
   readonly #world: TopicWorld;
   readonly #confirmed = new Set<string>();
-  /**
-   * Events that are allowed to be missing, because all disks that had them were lost, or because retention deleted
-   * them.
-   */
-  readonly #excused = new Set<string>();
+  /** The events whose last copy is gone for a reason that the manual allows. */
+  readonly #fates = new Map<string, Fate>();
   /**
    * Events that a keeper has deleted because of its retention limit. A reader that reads from this keeper may miss
    * them.
@@ -76,9 +74,10 @@ export class EventLedger {
   /** Records that an append has succeeded. `copies` is the number of keepers that have confirmed the event. */
   async confirm(value: string, copies: number): Promise<void> {
     this.#confirmed.add(value);
-    if (copies === 0 || this.#excused.has(value) || this.#expired.has(value)) return;
+    if (copies === 0) return;
     const stored = await this.stored(this.#world.keepers);
-    if (!stored.has(value) && !this.#harmedAtMs.has(value))
+    const fate = this.#fateAtKeeper(value) ?? (this.#harmedAtMs.has(value) ? "destroyed" : undefined);
+    if (this.#world.cases.violates(HAS_COPIES, fate, !stored.has(value)))
       this.#world.fail(`${value} was confirmed, and no keeper had it`);
   }
 
@@ -87,7 +86,9 @@ export class EventLedger {
    * `values`.
    */
   missingFrom(values: ReadonlySet<string>): string[] {
-    return [...this.#confirmed].filter((value) => !values.has(value) && !this.#excused.has(value));
+    return [...this.#confirmed].filter((value) =>
+      this.#world.cases.violates(DURABLE, this.#fates.get(value), !values.has(value)),
+    );
   }
 
   /**
@@ -95,7 +96,14 @@ export class EventLedger {
    * allowed to miss events that a keeper's retention has deleted.
    */
   unreadBy(values: ReadonlySet<string>): string[] {
-    return this.missingFrom(values).filter((value) => !this.#expired.has(value));
+    return [...this.#confirmed].filter((value) =>
+      this.#world.cases.violates(SKIPS_NOTHING, this.#fateAtKeeper(value), !values.has(value)),
+    );
+  }
+
+  /** One keeper may lack an event that it has deleted, although another keeper still has the event. */
+  #fateAtKeeper(value: string): Fate | undefined {
+    return this.#fates.get(value) ?? (this.#expired.has(value) ? "deleted" : undefined);
   }
 
   /** Applies a disk fault. Events that are on no disk afterwards are allowed to be missing. */
@@ -106,7 +114,7 @@ export class EventLedger {
     for (const value of before) {
       if (own.has(value)) continue;
       this.#harmedAtMs.set(value, this.#world.clock.nowMs());
-      if (!all.has(value)) this.#excused.add(value);
+      if (!all.has(value)) this.#fates.set(value, "destroyed");
     }
   }
 
@@ -141,17 +149,20 @@ export class EventLedger {
     for (const value of deletion.before) {
       if (own.has(value)) continue;
       if (!deletion.isKept) this.#expired.add(value);
-      if (all.has(value) || this.#excused.has(value)) continue;
-      // `machine` has deleted the last copy of the event. That fails the simulation, except in two cases:
-      // - A keeper has deleted its copy because of its retention limit, or is doing so now.
-      // - A disk fault has destroyed another copy, and `machine` could not know that yet.
-      const isExpiring = [...this.#deletions].some((other) => !other.isKept && other.before.has(value));
-      const harmedMsAgo = this.#world.clock.nowMs() - (this.#harmedAtMs.get(value) ?? Number.NEGATIVE_INFINITY);
-      if (isExpiring || this.#expired.has(value) || this.#damaged.has(value) || harmedMsAgo < ANSWER_MS)
-        this.#excused.add(value);
-      else this.#world.fail(`${nameOf(machine)} has deleted the last copy of ${value}`);
+      const fate = this.#fateAtKeeper(value) ?? this.#fateOfOtherCopy(value);
+      if (this.#world.cases.violates(KEEPS_LAST_COPY, fate, !all.has(value)))
+        this.#world.fail(`${nameOf(machine)} has deleted the last copy of ${value}`);
+      else if (!all.has(value)) this.#fates.set(value, fate!);
     }
     this.#deletions.delete(deletion);
+  }
+
+  /** Tells what has happened to another copy of the event, if a machine that deletes its copy cannot know of it yet. */
+  #fateOfOtherCopy(value: string): Fate | undefined {
+    if ([...this.#deletions].some((other) => !other.isKept && other.before.has(value))) return "deleted";
+    if (this.#damaged.has(value)) return "unnoticed";
+    const harmedMsAgo = this.#world.clock.nowMs() - (this.#harmedAtMs.get(value) ?? Number.NEGATIVE_INFINITY);
+    return harmedMsAgo < ANSWER_MS ? "destroyed" : undefined;
   }
 }
 

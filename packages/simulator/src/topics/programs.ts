@@ -7,6 +7,7 @@ import type { MeshError } from "@meshwork/base";
 import { type EventName, positionFromText, positionToText } from "@meshwork/log";
 import type { EventLedger } from "./event-ledger.js";
 import { readLive } from "./event-reader.js";
+import { REPEATS_NOTHING } from "./excuses.js";
 import type { Links } from "./links.js";
 import type { Running, TopicMachine } from "./topic-machine.js";
 import type { TopicWorld } from "./topic-world.js";
@@ -54,14 +55,18 @@ export class Programs {
   }
 
   async read(machine: TopicMachine, topic: string, running: Running): Promise<void> {
-    const { random, clock } = this.#world;
+    const { random, clock, cases } = this.#world;
     const { life } = machine;
     const position = positionFromText(machine.saved.get(topic)?.position ?? "");
     for await (const events of readLive(running, position)) {
       if (life?.isAlive !== true) return;
       const before = machine.saved.get(topic)?.values ?? [];
-      for (const { writer, value } of events)
-        if (before.includes(value)) this.#readTwice(machine, topic, writer, value);
+      for (const { writer, value } of events) {
+        const hasWarned = [machine, ...this.#world.keepers].some(({ warnedOf }) => warnedOf.has(`${topic} ${writer}`));
+        const isUnclear = () => this.#isUnclear(machine, topic, writer);
+        if (cases.violates(REPEATS_NOTHING, { hasWarned, isUnclear }, before.includes(value)))
+          this.#world.fail(`${value} was read twice${hasWarned ? "" : " without a warning"}`);
+      }
       const values = [...before, ...events.map(({ value }) => value)];
       machine.saved.set(topic, { position: positionToText(position), values });
       if (random.chance(0.2)) await clock.sleep(random.int(300));
@@ -69,22 +74,20 @@ export class Programs {
   }
 
   /**
-   * Fails the run because an event was read twice, unless the design allows the duplicate.
+   * Whether the keepers may be unable to interpret the reader's position.
    *
    * A reader's position records only the last three incarnations of a writer. If no reachable keeper knows any of these
    * incarnations, the keeper that serves the reader cannot tell which events were read. It then sends some events
    * again, which is allowed if it warns. A keeper gets into this situation if it has lost its disk and cannot pull the
    * events again, because the other keepers are unreachable, its new disk is full, or all copies are lost.
    */
-  #readTwice(machine: TopicMachine, topic: string, writer: string, value: string): void {
+  #isUnclear(machine: TopicMachine, topic: string, writer: string): boolean {
     const { keepers, clock, healedAtMs } = this.#world;
     const isCut = keepers.some((one) =>
       keepers.some((other) => one !== other && this.#links.between(one, other).isCut),
     );
     const changedAtMs = Math.max(healedAtMs, ...keepers.map(({ startedAtMs }) => startedAtMs));
     const isNew = clock.nowMs() - changedAtMs < INTRODUCED_MS;
-    if (!isCut && !isNew && machine.isClear(topic, writer, keepers)) this.#world.fail(`${value} was read twice`);
-    if (![machine, ...keepers].some(({ warnedOf }) => warnedOf.has(`${topic} ${writer}`)))
-      this.#world.fail(`${value} was read twice without a warning`);
+    return isCut || isNew || !machine.isClear(topic, writer, keepers);
   }
 }

@@ -18,6 +18,7 @@
  *   (`new-keepers.ts`).
  */
 import type { Invariant } from "@meshwork/replicator";
+import type { PromiseCounts } from "../excuses.js";
 import { applyFault, pickWeights, replaceDisks } from "./faults.js";
 import { checkHealthyMesh } from "./healthy-mesh.js";
 import { checkNewKeepers } from "./new-keepers.js";
@@ -42,6 +43,7 @@ export interface TopicsResult {
   readonly failure: string | undefined;
   readonly confirmed: number;
   readonly read: number;
+  readonly promises: PromiseCounts;
   readonly faults: Readonly<Record<string, number>>;
   readonly trace: readonly string[];
 }
@@ -69,7 +71,14 @@ export async function runTopics({ seed, omit, traced }: TopicsOptions): Promise<
     failure = error instanceof Failure ? error.message : ((error as Error).stack ?? String(error));
   }
   const read = machines.reduce((sum, { valuesRead }) => sum + valuesRead.length, 0);
-  return { failure, confirmed: ledger.confirmed, read, faults, trace: [...trace.lines, ...growing.world.trace.lines] };
+  return {
+    failure,
+    confirmed: ledger.confirmed,
+    read,
+    faults,
+    promises: world.cases.counts,
+    trace: [...trace.lines, ...growing.world.trace.lines],
+  };
 }
 
 /** Keepers are named 01, 02 and 03, writers 0b, 0c and so on, readers 65 and 66. */

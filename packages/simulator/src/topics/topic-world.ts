@@ -3,6 +3,7 @@
  */
 import { SimulatedDisk, VirtualClock } from "@meshwork/log/testing";
 import { Random } from "@meshwork/protocol/testing";
+import { Cases } from "../excuses.js";
 import { type Disks, type MachineOptions, type Role, TopicMachine } from "./topic-machine.js";
 import { Trace } from "./trace.js";
 
@@ -12,6 +13,7 @@ export class Failure extends Error {}
 export class TopicWorld {
   readonly random: Random;
   readonly clock = new VirtualClock();
+  readonly cases = new Cases();
   readonly trace: Trace;
   readonly topics: readonly string[];
   readonly machines: TopicMachine[] = [];

@@ -5,6 +5,8 @@
  */
 import type { MeshError } from "@meshwork/base";
 import type { VirtualMesh } from "@meshwork/events/testing";
+import type { Cases } from "../excuses.js";
+import { RESUMES_RESULT } from "./excuses.js";
 
 const UP_MS = 45_000;
 const OUTAGES = 25;
@@ -14,7 +16,7 @@ const MAX_ATTEMPTS = 8;
 const RESUMED_OUTAGES = 6;
 
 /** Resolves with the number of outages. Rejects with the finding if a promise is broken. */
-export async function deriveLargeResults(mesh: VirtualMesh, isRepeatable: boolean): Promise<number> {
+export async function deriveLargeResults(mesh: VirtualMesh, isRepeatable: boolean, cases: Cases): Promise<number> {
   const { random } = mesh;
   const office = mesh.start("office", { keep: ["sizes", "photos"] });
   const shop = mesh.start("shop");
@@ -41,7 +43,8 @@ export async function deriveLargeResults(mesh: VirtualMesh, isRepeatable: boolea
     notice.kind === "derive-stalled" ? [notice.error as MeshError] : [],
   );
   const hasPaused = errors.some(({ code }) => code === "MESH_E_COSTLY_UPLINK");
-  if (hasPaused === isRepeatable) throw new Error(hasPaused ? "the node has paused" : "the node has not warned");
+  if (cases.violates(RESUMES_RESULT, { isRepeatable }, hasPaused)) throw new Error("the node has paused");
+  if (!isRepeatable && !hasPaused) throw new Error("the node has not warned");
 
   if (hasPaused) {
     uplink.bytesPerMs = 1_000;
