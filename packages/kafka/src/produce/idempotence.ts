@@ -92,19 +92,21 @@ export class Idempotence {
 
   /**
    * After a restore or damage, the disk can lack a batch that its producer is about to repeat. While that batch may
-   * come back from a keeper, the producer has to wait. Only a node that keeps the topic gets its events back.
+   * come back, the producer has to wait. Any node gets its events back from its own disk when read errors pass, but
+   * only a node that keeps the topic gets them from other keepers.
    */
   async #checkRegained({ name, topic, ledger, isKept }: ServedTopic): Promise<void> {
     const nowMs = this.#host.clock.nowMs();
     const untilMs = this.#regainsUntilMs.get(ledger) ?? nowMs + MAX_REGAIN_MS;
     if (untilMs === 0) return;
-    const isBehind = (await topic.mayRegainOwnEvents()) || (await topic.isBehindKeepers());
-    const waits = isBehind && isKept && nowMs < untilMs;
+    const mayRegain = await topic.mayRegainOwnEvents();
+    const isBehind = mayRegain || (await topic.isBehindKeepers());
+    const waits = (mayRegain || (isBehind && isKept)) && nowMs < untilMs;
     this.#regainsUntilMs.set(ledger, waits ? untilMs : 0);
     if (waits)
       throw new Refusal(
         ErrorCode.KAFKA_STORAGE_ERROR,
-        "this node is getting its own events back from other keepers; producers go on by themselves within a minute",
+        "this node is getting its own events back from other keepers or from its disk; producers go on by themselves within a minute",
       );
     if (isBehind)
       this.#host.problems.raise(
