@@ -282,6 +282,19 @@ test("a large MQTT message is one record", () =>
     ]);
   }));
 
+test("the accepted loss of a topic's oldest event is a hole, and puts no consumer out of range", () =>
+  withOffice(async (consumer, office, mesh) => {
+    const values = texts(3, 500);
+    await appendEach(office, values);
+    await consumer.read();
+    await mesh.sleep(70_000);
+    await damageText(mesh, "office", "sales", "sale-0.");
+    expect((await consumer.fetch(0)).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
+    await acceptTopicLoss(office, [office], "sales");
+    await mesh.sleep(1_000);
+    expect(await consumer.fetch(0)).toMatchObject({ errorCode: 0, values: values.slice(1) });
+  }));
+
 test.each(["repaired", "accepted"])("a fetch that finds damage waits until the loss is %s", (ending) =>
   withOffice(
     async (consumer, office, mesh) => {

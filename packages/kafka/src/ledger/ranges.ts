@@ -50,6 +50,7 @@ export class Ranges {
   readonly #host: BrokerHost;
   readonly #file: SmallFile;
   readonly #topics: Map<string, readonly number[]>;
+  readonly #isNew: boolean;
 
   constructor(host: BrokerHost) {
     this.#host = host;
@@ -57,6 +58,7 @@ export class Ranges {
       host.problems.raise("kafka-file-damaged", "ranges.json", error),
     );
     const stored = this.#read();
+    this.#isNew = stored === undefined;
     this.epoch = this.#epochAfter(stored?.epoch ?? 0);
     this.clusterId = stored?.clusterId ?? this.#drawClusterId();
     this.#topics = new Map(stored?.topics);
@@ -100,6 +102,11 @@ export class Ranges {
     return this.#topics.has(name);
   }
 
+  /** Like `has`, but also true if the port has started without its file, which may have named the topic. */
+  mayHave(name: string): boolean {
+    return this.#isNew || this.has(name);
+  }
+
   /** Whether the topic has left this range. Its ledger is then an old copy, or the new ledger was never stored. */
   isAbandoned(name: string, base: number): boolean {
     const ranges = this.#topics.get(name) ?? [];
@@ -117,13 +124,15 @@ export class Ranges {
 
   /**
    * Stores a new range for the topic, and returns its first offset. `isReplacement` means that clients may hold offsets
-   * of an earlier range. Throws if the disk fails.
+   * of an earlier range. Throws if the disk fails. A topic's first range is stored only by `adopt`, after its first
+   * checkpoint, so that an interrupted beginning does not look like a lost ledger.
    */
   begin(name: string, isReplacement: boolean): number {
     const used = this.#topics.get(name) ?? [];
     let range = 0;
     while ((isReplacement || !this.#host.settings.isTestMode) && (range === 0 || used.includes(range)))
       range = 1 + Math.floor(this.#host.random.next() * LAST_RANGE);
+    if (used.length === 0 && !isReplacement) return range * RANGE_OFFSETS;
     const clusterId = this.clusterId;
     if (isReplacement) this.clusterId = this.#drawClusterId();
     this.#add(name, range);

@@ -28,8 +28,6 @@ export interface Recovered {
   readonly numbering: Numbering;
   /** The checkpoint that the ledger continues. A new range has none. */
   readonly checkpoint: Checkpoint | undefined;
-  /** Tells the operator why the topic has lost its earlier range. */
-  readonly warning?: string;
 }
 
 export function emptyPages({ host, topic, cache }: LedgerContext, partitions: number): Pages {
@@ -55,11 +53,13 @@ function numberingOf({ host, name }: LedgerContext, state: NumberingState): Numb
 /** A new ledger gets the number `partitions`. No file of the log may be removed until the promise has settled. */
 export async function recover(context: LedgerContext, partitions: number): Promise<Recovered> {
   const { host, name, topic, ranges } = context;
+  // After a crash, the log itself remembers that a ledger has followed it.
+  const wasFollowed = topic.log.following.reached !== undefined;
   let stored: Checkpoint | undefined;
   try {
     stored = readCheckpoint(topic.folder);
     if (stored === undefined) {
-      const isLost = ranges.has(name) && knownTo(topic.log).writerCount > 0;
+      const isLost = wasFollowed || (ranges.has(name) && knownTo(topic.log).writerCount > 0);
       return begin(
         context,
         partitions,
@@ -71,14 +71,16 @@ export async function recover(context: LedgerContext, partitions: number): Promi
     if (stored.node !== host.self.id) return begin(context, partitions, undefined, "its ledger is another node's");
     return { numbering: await resume(context, stored), checkpoint: stored };
   } catch (error) {
-    if (error instanceof DamagedFile) return begin(context, partitions, undefined, "its ledger is damaged");
+    // A power cut can tear a topic's first checkpoint. No client has learnt an offset by then.
+    const why = wasFollowed || ranges.mayHave(name) ? "its ledger is damaged" : undefined;
+    if (error instanceof DamagedFile) return begin(context, partitions, undefined, why);
     if (error instanceof LedgerDamage) return begin(context, stored!.starts.length, stored, error.message);
     throw error;
   }
 }
 
 function begin(context: LedgerContext, partitions: number, earlier: Checkpoint | undefined, why?: string): Recovered {
-  const { name, topic, ranges } = context;
+  const { host, name, topic, ranges } = context;
   if (earlier !== undefined && !ranges.isAbandoned(name, earlier.base))
     ranges.adopt(name, earlier.base, earlier.epochs.at(-1)!.epoch);
   const base = ranges.begin(name, why !== undefined);
@@ -89,7 +91,9 @@ function begin(context: LedgerContext, partitions: number, earlier: Checkpoint |
   const [starts, epochs] = [[...pages.ends], withEpoch([], ranges.epoch, pages.ends)];
   const state = { base, pages, numbered, earlier: numbered.copy(), producers, starts, epochs, rewrittenCount: 0 };
   const warning = `${name} gets new offsets, which begin at ${base}, because ${why}. No event is lost by this, but the offsets that consumers have stored are now out of range. Let these consumers read from the earliest offset, or from a time`;
-  return { numbering: numberingOf(context, state), checkpoint: undefined, ...(why && { warning }) };
+  // The warning comes before the first checkpoint, so that a crash cannot leave a new range without its warning.
+  if (why !== undefined) host.problems.raise("kafka-new-offsets", name, warning, { isNews: true });
+  return { numbering: numberingOf(context, state), checkpoint: undefined };
 }
 
 const producersOf = ({ producers }: Checkpoint) => ProducerStates.decode(Buffer.from(producers, "base64"));

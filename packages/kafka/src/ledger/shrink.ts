@@ -43,7 +43,8 @@ export async function needsRewrite(state: NumberingState, gone: Position): Promi
   const { pages, numbered, rewrittenCount, starts } = state;
   if (pages.count < MIN_FREED_PAGES) return false;
   if (pages.count >= 2 * rewrittenCount + MIN_FREED_PAGES && numbered.sharedWith(gone).count > 0) return true;
-  return (await pages.findSequence(sequenceOf(starts))) >= Math.max(MIN_FREED_PAGES, pages.count / 2);
+  const start = sequenceOf(starts);
+  return start > 0 && (await pages.findSequence(start)) >= Math.max(MIN_FREED_PAGES, pages.count / 2);
 }
 
 /** Copies the entries that are still needed into the empty pages `fresh`, which then replace the ledger's pages. */

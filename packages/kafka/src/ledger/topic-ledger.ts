@@ -10,7 +10,7 @@
  * `Ledgers` owns the instance. It ends with `close`, which the log also calls when it closes.
  */
 import { MeshError, Serial } from "@meshwork/base";
-import { type Batch, type EventName, type LogFollower, Position, writerOf } from "@meshwork/log";
+import { type Batch, type EventName, joinLosses, type LogFollower, Position, writerOf } from "@meshwork/log";
 import type { ProducerStates } from "../records/producer-states.js";
 import { CatchUp } from "./catch-up.js";
 import { decodeEvents } from "./checkpoint.js";
@@ -40,6 +40,8 @@ export class TopicLedger extends LedgerView implements Ledger, LogFollower {
   readonly #stop = new AbortController();
   readonly #self: string;
   readonly #stopWatching: () => void;
+  /** The log lists an accepted loss only after it has counted the events as deleted. This field bridges that time. */
+  #givenUp = new Position();
   #hasWriteFailed = false;
   /** Whether the folder may hold pages that the ledger no longer uses. */
   #hasOldPages = true;
@@ -110,12 +112,11 @@ export class TopicLedger extends LedgerView implements Ledger, LogFollower {
     if (hasMissed && topic.isKept() && !topic.isCompacted()) pages.skipTo(pages.ends.map((end) => end + 1));
   }
 
-  async #begin({ checkpoint, warning }: Recovered): Promise<void> {
+  async #begin({ checkpoint }: Recovered): Promise<void> {
     try {
       // On a full disk, a ledger that continues can still serve the offsets that it has given before.
       await this.#checkpoints.store().catch((error) => (checkpoint ? undefined : Promise.reject(error)));
-      if (warning !== undefined)
-        this.context.host.problems.raise("kafka-new-offsets", this.context.name, warning, { isNews: true });
+      this.context.ranges.adopt(this.context.name, this.base, this.epoch);
       await this.#shrinking.run(() => this.#moveStarts()).catch((error) => this.isClosed && Promise.reject(error));
       this.checkOpen();
     } catch (error) {
@@ -178,6 +179,7 @@ export class TopicLedger extends LedgerView implements Ledger, LogFollower {
     const forgone = given && !this.context.topic.log.seen.contains(given) ? given : undefined;
     return this.#turns.run(async () => {
       checkpoints.forgone = forgone;
+      if (forgone !== undefined) this.#givenUp = forgone.sharedWith(this.context.topic.log.lost);
       // The removal goes on without a checkpoint too, because a full disk has room only afterwards.
       if (this.#closed !== undefined) await this.#lastCheckpoint;
       else if (forgone !== undefined || !checkpoints.coversOlderFiles) await checkpoints.store().catch(() => {});
@@ -211,7 +213,10 @@ export class TopicLedger extends LedgerView implements Ledger, LogFollower {
   async #moveStarts(): Promise<Position> {
     const { topic } = this.context;
     const gone = await this.#turns.run(async () => topic.gone());
-    if (!topic.isCompacted()) await this.search(() => moveStarts(this.state, gone, this.#stop.signal));
+    // An accepted loss is a hole. If it moved the start, the consumers that wait at the loss would be out of range.
+    const deleted = gone.without(joinLosses(topic.log.acceptedLosses).events).without(this.#givenUp);
+    if (!topic.isCompacted() && deleted.count > 0)
+      await this.search(() => moveStarts(this.state, gone, this.#stop.signal));
     return gone;
   }
 
