@@ -4,7 +4,7 @@
  * (KIP-320). The consumer judges each record as it arrives.
  */
 import { ConnectionClosed, ErrorCode, type FetchedRecord, recordsIn, type TestClient } from "@meshwork/kafka/testing";
-import { mayLoseOffsets, mayMove } from "./excuses.js";
+import { NEVER_GOES_BACK } from "./excuses.js";
 import { GroupMember, type Place } from "./group-member.js";
 import type { Site } from "./site.js";
 import { type KafkaWorld, serialsIn, TOPIC, type Written } from "./world.js";
@@ -52,6 +52,8 @@ export class Consumer {
   #places: (Place | undefined)[];
   /** The number of fetches in a row that have ended with KAFKA_STORAGE_ERROR. */
   #failures = 0;
+  /** The time of the last Fetch in which the port has accepted all offsets. */
+  #acceptedAtMs = 0;
 
   constructor(world: KafkaWorld, site: Site, kind: "lone" | "group" | "new") {
     this.#world = world;
@@ -116,16 +118,17 @@ export class Consumer {
     const { topics } = await client.call("OffsetForLeaderEpoch", { topics: [{ topic: TOPIC, partitions }] });
     const { errorCode, endOffset, leaderEpoch } = topics[0]!.partitions[0]!;
     this.#check(errorCode);
+    this.#judgePlace(endOffset < place.offset, false, `from ${partition}/${place.offset} to ${endOffset}`);
     if (endOffset >= place.offset) return;
-    this.#goesBack(`from ${partition}/${place.offset} to ${endOffset}`);
     this.#places[partition] = endOffset < 0 ? undefined : { offset: endOffset, epoch: leaderEpoch };
   }
 
-  #goesBack(how: string): void {
+  #judgePlace(goesBack: boolean, isFetch: boolean, how: string): void {
     const world = this.#world;
-    world.log(`${this.name} goes back ${how}`);
-    world.count("resets");
-    if (world.plan.policy !== "retention" && !mayLoseOffsets(world, this.site))
+    if (goesBack) world.log(`${this.name} goes back ${how}`);
+    world.count("resets", Number(goesBack));
+    const sinceMs = this.#member?.committedAtMs ?? this.#acceptedAtMs;
+    if (world.cases.violates(NEVER_GOES_BACK, { world, site: this.site, sinceMs, isFetch }, goesBack))
       world.find("offsets/given-up", `${this.name} has to go back ${how}`);
   }
 
@@ -145,15 +148,15 @@ export class Consumer {
       ...{ partition, currentLeaderEpoch, fetchOffset: place!.offset, partitionMaxBytes: this.#maxBytes },
     }));
     const request = { maxWaitMs, minBytes: 1, topics: [{ topic: TOPIC, partitions }] };
+    const { nowMs } = this.#world;
     const answers = (await client.call("Fetch", request)).responses[0]!.partitions;
     let hasMoved = false;
     for (const { partitionIndex: partition, errorCode, records: bytes } of answers) {
       const from = places[partition]!.offset;
       const { records, next, epoch } = recordsIn(bytes, from);
-      if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-        this.#goesBack(`from ${partition}/${from} to the start`);
-        places[partition] = undefined;
-      }
+      const isOutOfRange = errorCode === ErrorCode.OFFSET_OUT_OF_RANGE;
+      this.#judgePlace(isOutOfRange, true, `from ${partition}/${from} to the start`);
+      if (isOutOfRange) places[partition] = undefined;
       if (next === from) continue;
       const serials = records.map((record) => this.#receive(record, partition));
       this.#world.log(`${this.name} gets ${partition}/${from} to ${next} in epoch ${epoch}: ${serials}`);
@@ -162,6 +165,7 @@ export class Consumer {
       hasMoved = true;
     }
     this.isAtEnd = answers.every((each) => places[each.partitionIndex]?.offset === each.highWatermark);
+    if (answers.every(({ errorCode }) => errorCode === ErrorCode.NONE)) this.#acceptedAtMs = nowMs;
     const codes = new Set<number>(answers.map(({ errorCode }) => errorCode));
     this.#failures = codes.delete(ErrorCode.KAFKA_STORAGE_ERROR) ? this.#failures + 1 : 0;
     if (this.#failures > 0) this.#world.count("waits for a repair");
@@ -189,7 +193,7 @@ export class Consumer {
     if (!isSame) world.find("stored/changed", `${this.name} gets ${contentOf(fetched)} in partition ${partition}`);
     if (record === undefined) return serial;
     world.count("fetched");
-    this.site.saw({ serial, partition, offset: fetched.offset, epoch: fetched.leaderEpoch }, mayMove(world, record));
+    this.site.saw({ serial, partition, offset: fetched.offset, epoch: fetched.leaderEpoch });
     this.received.push({ record, partition, offset: fetched.offset, lineage: this.site.lineageOf(fetched.offset) });
     return serial;
   }

@@ -1,41 +1,154 @@
-/** The cases in which the manual does not keep a promise, because a fault has taken data from a disk. */
+/** The promises that the judges of Kafka ports check, and the exceptions of the manual that excuse a case. */
+import type { Guarantee } from "../excuses.js";
 import type { Site } from "./site.js";
 import type { KafkaWorld, Written } from "./world.js";
 
-/**
- * A retry can store a record again if the port has lost what it knew of the first attempt. The ledger's knowledge can
- * be rebuilt only from events that the node still has.
- */
-export function mayBeStoredTwice(world: KafkaWorld, record: Written): boolean {
-  const { site, serial, atMs, acknowledgedAtMs = Number.POSITIVE_INFINITY, producer } = record;
-  const isMeanwhile = (harmMs: number) => atMs <= harmMs && harmMs <= acknowledgedAtMs;
-  const deletesEvents = !world.isKeeper(site.name) || world.plan.policy !== "keep";
-  const wasUnreadable = world.history
-    .since(atMs)
-    .some((each) => each.kind === "unreadable" && each.machine === site.name);
-  const isLedgerLost = deletesEvents && site.harmsMs.ledger.some(isMeanwhile);
-  return producer !== undefined && (world.isHarmed(serial) || isLedgerLost || wasUnreadable);
+interface AtPort {
+  readonly world: KafkaWorld;
+  readonly site: Site;
 }
 
-/** Whether a node may have counted the record as lost, at least for a while. */
-export const mayHaveBeenLost = (world: KafkaWorld, { serial, atMs }: Written): boolean =>
-  world.isHarmed(serial) || world.history.since(atMs).some(({ kind }) => kind === "unreadable");
+/** A client relies on something that the port has told it at `sinceMs`. Earlier faults excuse nothing. */
+type Since = AtPort & { readonly sinceMs: number };
+type OfRecord = AtPort & { readonly record: Written };
+type Excuse<Case> = Guarantee<Case>["excuses"][number];
 
-/** Whether an operator may have given the record up. */
-export const mayBeGivenUp = (world: KafkaWorld, record: Written): boolean =>
-  world.hasAcceptedLoss && mayHaveBeenLost(world, record);
+const raisedBy = ({ site }: AtPort): string => site.name;
+const deletesEvents = ({ world, site }: AtPort): boolean => !world.isKeeper(site.name) || world.plan.policy !== "keep";
 
-/** An event that was given up gets a new offset if it comes back. */
-export const mayMove = (world: KafkaWorld, record: Written): boolean =>
-  mayBeStoredTwice(world, record) || mayBeGivenUp(world, record);
+const SET_BACK: Excuse<Since> = {
+  exception: "kafka-offsets/restored",
+  applies: ({ site, sinceMs }) => site.has("setback", sinceMs),
+};
 
-/** Compaction at a keeper may have deleted this value for a newer one, which a fault has then destroyed. */
-export const mayHaveGivenWay = (world: KafkaWorld, { key, atMs }: Written): boolean =>
-  world.written.some((other) => other.key === key && other.atMs >= atMs && world.isHarmed(other.serial));
+const NEW_RANGE: Excuse<Since> = {
+  exception: "kafka-offsets/new-range",
+  applies: ({ site, sinceMs }) => site.has("new-range", sinceMs) || site.has("no-trace", sinceMs),
+};
 
-/** Whether the port may have begun a new range, or taken offsets back. It then also moves the commits of its groups. */
-export function mayLoseOffsets({ plan }: KafkaWorld, { harmsMs }: Site): boolean {
-  // Without the port, or on a full disk, the log can remove a file before the ledger has stored its offsets.
-  const mayOutrun = plan.policy !== "keep" && (plan.mishaps.includes("no-port") || plan.faults.includes("full-disk"));
-  return mayOutrun || harmsMs.log.length + harmsMs.ledger.length + plan.damages.length > 0;
-}
+/** Each start of a port is a case. A new range excuses other cases, so it needs a cause itself. */
+export const KEEPS_RANGE: Guarantee<AtPort> = {
+  promise: "kafka-offsets",
+  aspect: "range",
+  excuses: [
+    {
+      exception: "kafka-offsets/new-range",
+      applies: ({ world, site }) => {
+        // Without the port, or on a full disk, the log can remove a file before the ledger has stored its offsets.
+        const mayOutrun = deletesEvents({ world, site }) && (site.has("no-port") || world.hasHad("full", site));
+        return (
+          mayOutrun ||
+          site.has("log") ||
+          site.has("ledger") ||
+          (world.hasHad("unreadable", site) && world.hasHad("crashed", site))
+        );
+      },
+    },
+  ],
+};
+
+export const NAMES_ONE_RECORD: Guarantee<Since> = { promise: "kafka-offsets", excuses: [SET_BACK] };
+
+export const KEEPS_COMMITS: Guarantee<Since> = {
+  promise: "kafka-offsets",
+  aspect: "commits",
+  excuses: [
+    SET_BACK,
+    NEW_RANGE,
+    { exception: "job-once/progress-lost", applies: ({ site, sinceMs }) => site.has("commits", sinceMs) },
+  ],
+};
+
+export const NEVER_GOES_BACK: Guarantee<Since & { readonly isFetch: boolean }> = {
+  promise: "kafka-offsets",
+  aspect: "consumers",
+  excuses: [
+    SET_BACK,
+    NEW_RANGE,
+    {
+      exception: "durable/retention",
+      applies: ({ world, site, sinceMs, isFetch }) =>
+        isFetch && world.plan.policy === "retention" && site.has("overtaken", sinceMs),
+    },
+  ],
+};
+
+/** A retry can store a record again if the producer's port has lost what it knew of the first attempt. */
+export const STORED_ONCE: Guarantee<OfRecord> = {
+  promise: "kafka-once",
+  excuses: [
+    {
+      exception: "kafka-once/records-lost",
+      applies: ({ record }) => record.producer !== undefined && record.site.lost.has(record.serial),
+    },
+    {
+      exception: "kafka-once/no-port",
+      applies: ({ world, record: { producer, site, atMs, acknowledgedAtMs } }) =>
+        producer !== undefined && deletesEvents({ world, site }) && site.has("ledger", atMs, acknowledgedAtMs),
+    },
+  ],
+};
+
+export const KNOWS_PRODUCER: Guarantee<Since> = {
+  promise: "kafka-once",
+  aspect: "producers",
+  excuses: [
+    { exception: "kafka-once/records-lost", applies: ({ site, sinceMs }) => site.has("log", sinceMs) },
+    {
+      exception: "kafka-once/no-port",
+      applies: (since) => deletesEvents(since) && NEW_RANGE.applies(since),
+    },
+  ],
+};
+
+export const ACKNOWLEDGES: Guarantee<{ readonly waitsInVain: boolean }> = {
+  promise: "kafka-once",
+  aspect: "answers",
+  excuses: [{ exception: "durable/retention", applies: ({ waitsInVain }) => waitsInVain }],
+};
+
+export const DURABLE: Guarantee<OfRecord> = {
+  promise: "durable",
+  excuses: [{ exception: "durable/writer-disk-lost", applies: ({ world, record }) => world.isDestroyed(record) }],
+};
+
+export const ONE_OFFSET: Guarantee<OfRecord & Since> = {
+  promise: "kafka-order",
+  aspect: "once",
+  excuses: [
+    SET_BACK,
+    {
+      exception: "kafka-order/came-back",
+      applies: ({ world, record }) => world.hasAcceptedLoss && world.isHarmed(record),
+      problem: "came-back",
+      raisedBy,
+    },
+    ...STORED_ONCE.excuses,
+  ],
+};
+
+/** `record` is the older of two records. Another keeper passes on later events without those that it has deleted. */
+export const IN_ORDER: Guarantee<OfRecord & { readonly isDeletedElsewhere: boolean }> = {
+  promise: "kafka-order",
+  excuses: [
+    {
+      exception: "kafka-order/late",
+      applies: ({ world, record, isDeletedElsewhere }) =>
+        isDeletedElsewhere || world.isHarmed(record) || world.hasHad("unreadable", undefined, record.atMs),
+      problem: "late",
+      raisedBy,
+    },
+    ...STORED_ONCE.excuses,
+  ],
+};
+
+/** The consumer may have got a value that a fault has then destroyed, and for which compaction has deleted older values. */
+export const LAST_VALUE: Guarantee<AtPort & { readonly key: string }> = {
+  promise: "tables-agree",
+  excuses: [
+    {
+      exception: "tables-agree/missed-events",
+      applies: ({ world, key }) => world.written.some((each) => each.key === key && world.isDestroyed(each)),
+    },
+  ],
+};

@@ -1,6 +1,6 @@
 /** The only member of a consumer group. It joins, commits, and judges the offsets that the port gives back to it. */
 import { ErrorCode, type TestClient } from "@meshwork/kafka/testing";
-import { mayLoseOffsets } from "./excuses.js";
+import { KEEPS_COMMITS } from "./excuses.js";
 import type { Site } from "./site.js";
 import { type KafkaWorld, TOPIC } from "./world.js";
 
@@ -15,6 +15,8 @@ const MEMBER = { groupId: "billing", groupInstanceId: "billing-1" };
 const SESSION_MS = 120_000;
 
 export class GroupMember {
+  /** The time at which the member sent the last commit that the port has acknowledged. */
+  committedAtMs = 0;
   readonly #world: KafkaWorld;
   readonly #site: Site;
   #memberId = "";
@@ -46,7 +48,8 @@ export class GroupMember {
     const found = partitions.map(({ committedOffset }) => committedOffset).join();
     world.log(`the group at ${this.#site.name} resumes at ${found}`);
     world.count("resumed commits");
-    if (!this.#commits.includes(found) && !mayLoseOffsets(world, this.#site))
+    const since = { world, site: this.#site, sinceMs: this.committedAtMs };
+    if (world.cases.violates(KEEPS_COMMITS, since, !this.#commits.includes(found)))
       world.find("consumed/wrong-commit", `the group at ${this.#site.name} gets ${found} for ${this.#commits[0]}`);
     return partitions.map(({ committedOffset: offset, committedLeaderEpoch: epoch }) =>
       offset < 0 ? undefined : { offset, epoch },
@@ -60,10 +63,11 @@ export class GroupMember {
       ...{ partitionIndex, committedOffset: offset, committedLeaderEpoch: epoch },
     }));
     const member = { ...MEMBER, memberId: this.#memberId, generationIdOrMemberEpoch: this.#generationId };
+    const { nowMs } = this.#world;
     this.#commits.push(text);
     const { topics } = await client.call("OffsetCommit", { ...member, topics: [{ name: TOPIC, partitions }] });
     if (topics[0]!.partitions.some(({ errorCode }) => errorCode)) return false;
-    this.#commits = [text];
+    [this.#commits, this.committedAtMs] = [[text], nowMs];
     return true;
   }
 }

@@ -1,6 +1,7 @@
 /** Runs simulated Kafka clients against real ports under random faults. `npm run sim -- kafka` runs more schedules. */
 import { expect, test } from "vitest";
 import type { Verdict } from "../events/findings.js";
+import { PromiseSummary } from "../excuses.js";
 import type { KafkaPlan } from "./plan.js";
 import type { KafkaFault } from "./planted-faults.js";
 import { runKafka } from "./run-kafka.js";
@@ -12,17 +13,26 @@ test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP 
   "the promises of the manual hold, and each judge has something to check: schedules from %i",
   async (first) => {
     const counted = new Set<string>();
+    const summary = new PromiseSummary();
     for (let seed = first; seed < first + GROUP; seed++) {
       const result = await runKafka({ seed });
       expect({ seed, failure: result.failure }).toEqual({ seed, failure: undefined });
+      summary.add(result);
       for (const [name, count] of Object.entries(result)) if (count) counted.add(name);
     }
     for (const name of ["acknowledged", "repeated batches", "fetched", "holes", "resumed commits", "new ranges"])
       expect(counted).toContain(name);
+    for (const name of ["kafka-offsets (commits)", "kafka-offsets (consumers)", "durable"])
+      expect(summary.judgedShare(name), name).toBeGreaterThanOrEqual(0.5);
   },
 );
 
 test.each([
+  [88, "a power cut follows the first checkpoint of a new range"],
+  [205, "the operator accepts the loss of the oldest event"],
+  [260, "a producer retries while the disk of a node that is not a keeper cannot read"],
+  [280, "a power cut tears a topic's very first checkpoint"],
+  [287, "a crash comes before a topic's very first checkpoint"],
   [510, "the rescued copies of events are lost"],
   [9078, "two power cuts each tear a write of the ledger's checkpoint"],
   [9526, "a writer sends events that the other keeper has deleted, after their successors were deleted here"],

@@ -2,19 +2,15 @@
 import { folderOfTopic, type VirtualDrive } from "@meshwork/events/testing";
 import { END_DAMAGES } from "@meshwork/log/testing";
 import { type Backup, backUpDrive, restoreDrive } from "../disks/drive-backup.js";
-import { batchesOn } from "../events/damages.js";
 import { isUsable } from "../events/stage.js";
 import type { Mishap } from "./plan.js";
 import type { Site } from "./site.js";
-import { type KafkaWorld, serialsIn, TOPIC } from "./world.js";
+import { type KafkaWorld, serialsOn, TOPIC } from "./world.js";
 
 const LOG_FOLDER = folderOfTopic(TOPIC);
 const PORT_FOLDER = "kafka";
 /** An epoch counts seconds, and a real restore takes at least a few of them. */
 const RESTORE_MS = 3_000;
-
-const serialsOn = (drive: VirtualDrive): number[] =>
-  batchesOn(drive.diskAt(LOG_FOLDER)).flatMap(({ batch }) => serialsIn(batch.bytes.toString("latin1")));
 
 const filesIn = (drive: VirtualDrive, folder: string, pattern: RegExp): [folder: string, name: string][] =>
   [...drive.diskAt(folder).names, ...drive.textsAt(folder).keys()]
@@ -25,6 +21,10 @@ const ledgerFilesOn = (drive: VirtualDrive) => [
   ...filesIn(drive, LOG_FOLDER, /^offsets/),
   ...filesIn(drive, PORT_FOLDER, /^ranges/),
 ];
+
+const showsEarlierRange = (drive: VirtualDrive): boolean =>
+  filesIn(drive, LOG_FOLDER, /^(followed|offsets(\.copy)?)$/).length > 0 ||
+  (`${[...drive.textsAt(PORT_FOLDER).values()]}`.includes(TOPIC) && serialsOn(drive).length > 0);
 
 async function remove(drive: VirtualDrive, [folder, name]: readonly [string, string]): Promise<void> {
   if (!drive.textsAt(folder).delete(name)) await drive.diskAt(folder).remove(name);
@@ -75,10 +75,12 @@ export class Mishaps {
     this.counts[mishap] = (this.counts[mishap] ?? 0) + 1;
     const before = serialsOn(drive);
     await this.#changes[mishap](site, drive);
+    if (!showsEarlierRange(drive)) site.note("no-trace");
     const after = new Set(serialsOn(drive));
     const lost = new Set(before.filter((serial) => !after.has(serial)));
-    if (lost.size > 0) world.log(`${site.name} loses ${[...lost]}`);
-    for (const serial of lost) world.harmed.add(serial);
+    if (lost.size === 0) return;
+    world.log(`${site.name} loses ${[...lost]}`);
+    world.onDamage(site.name, [...lost]);
   }
 
   /** Copies the disk of a running node, as `mesh backup` does. */
@@ -97,8 +99,8 @@ export class Mishaps {
   #harmLog(site: Site, isAtEnd: boolean): void {
     const { history, nowMs } = this.#world;
     const isUnclean = history.since(nowMs).some(({ kind, machine }) => machine === site.name && kind !== "stopped");
-    site.harmsMs.log.push(nowMs);
-    if (isAtEnd && isUnclean) site.setbacks++;
+    site.note("log");
+    if (isAtEnd && isUnclean) site.note("setback");
   }
 
   readonly #changes: Record<Mishap, (site: Site, drive: VirtualDrive) => unknown> = {
@@ -106,8 +108,8 @@ export class Mishaps {
       site.startsWithoutPort = true;
     },
     "ledger-damage": async (site, drive) => {
-      const { random, nowMs } = this.#world;
-      site.harmsMs.ledger.push(nowMs);
+      const { random } = this.#world;
+      site.note("ledger");
       for (const [folder, name] of random.sample(ledgerFilesOn(drive), random.intBetween(1, 3))) {
         const [disk, texts] = [drive.diskAt(folder), drive.textsAt(folder)];
         const how = random.pick(["flipped", "cut", "removed"]);
@@ -122,10 +124,11 @@ export class Mishaps {
       }
     },
     "lost-ledger": async (site, drive) => {
-      const { random, nowMs } = this.#world;
+      const { random } = this.#world;
       const isWhole = random.chance(0.3);
-      site.harmsMs.ledger.push(nowMs);
+      site.note("ledger");
       for (const file of filesIn(drive, LOG_FOLDER, /^offsets/)) await remove(drive, file);
+      if (isWhole) site.note("commits");
       for (const file of isWhole ? filesIn(drive, PORT_FOLDER, /./) : []) await remove(drive, file);
     },
     "lost-log-file": async (site, drive) => {
@@ -143,8 +146,7 @@ export class Mishaps {
     },
     restore: (site, drive) => {
       const { nowMs } = this.#world;
-      for (const times of Object.values(site.harmsMs)) times.push(nowMs);
-      site.setbacks++;
+      site.note("log", "ledger", "setback");
       site.offUntilMs = nowMs + RESTORE_MS;
       restoreDrive(drive, this.#backups.get(site)!);
     },

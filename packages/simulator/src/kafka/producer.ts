@@ -3,7 +3,7 @@
  * batch until the port has acknowledged it. It also loses answers, as a client does whose connection breaks.
  */
 import { batchOf, ConnectionClosed, ErrorCode, partitionOfKey, type TestClient } from "@meshwork/kafka/testing";
-import { mayBeStoredTwice, mayLoseOffsets } from "./excuses.js";
+import { KNOWS_PRODUCER } from "./excuses.js";
 import type { Site } from "./site.js";
 import { type KafkaWorld, TOPIC, type Written } from "./world.js";
 
@@ -41,6 +41,8 @@ export class Producer {
   #id: number | undefined;
   #sequences: number[] = [];
   #generation = 0;
+  /** The time at which the producer gave up its previous id. */
+  #sinceMs = 0;
   #client: TestClient | undefined;
   #isSending = false;
 
@@ -146,24 +148,31 @@ export class Producer {
   #acknowledged(batch: Pending, baseOffset: number | undefined): void {
     const world = this.#world;
     this.#pending = this.#pending.filter((each) => each !== batch);
+    this.#violates(false);
     if (baseOffset !== undefined && baseOffset < 0) world.find("served/no-offset", `${this.#name} gets ${baseOffset}`);
     for (const [index, record] of batch.records.entries()) {
       const { serial } = record;
       record.acknowledgedAtMs = world.nowMs;
       world.count("acknowledged");
       const sighting = { serial, partition: batch.partition, offset: baseOffset! + index };
-      if (baseOffset !== undefined) this.#site.saw(sighting, mayBeStoredTwice(world, record));
+      if (baseOffset !== undefined) this.#site.saw(sighting);
     }
   }
 
   /** The port has lost track of the producer. The producer gives up the batches that it has sent, and takes a new id. */
   #beginAgain(errorCode: number, { records }: Pending): false {
-    if (errorCode !== ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER || !mayLoseOffsets(this.#world, this.#site))
+    if (errorCode !== ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER || this.#violates(true))
       this.#world.find("served/refused", `${this.#name} gets the error ${errorCode} for ${records[0]!.serial}`);
     this.#pending = this.#pending.filter(({ baseSequence }) => baseSequence === undefined);
     this.#id = undefined;
     this.#sequences = [];
     this.#generation++;
+    this.#sinceMs = this.#world.nowMs;
     return false;
+  }
+
+  #violates(isForgotten: boolean): boolean {
+    const world = this.#world;
+    return world.cases.violates(KNOWS_PRODUCER, { world, site: this.#site, sinceMs: this.#sinceMs }, isForgotten);
   }
 }

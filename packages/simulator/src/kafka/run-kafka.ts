@@ -5,15 +5,16 @@
 import { acceptTopicLoss } from "@meshwork/events";
 import { Damages } from "../events/damages.js";
 import { Faults } from "../events/faults.js";
-import type { Finding } from "../events/findings.js";
 import { catchingRejections, stackOf } from "../events/run-events.js";
+import { Cases, type PromiseCounts } from "../excuses.js";
 import type { HubsResult } from "../hubs/run-hubs.js";
 import { Consumer } from "./consumer.js";
+import { ACKNOWLEDGES } from "./excuses.js";
 import { Mishaps } from "./mishaps.js";
 import type { KafkaPlan } from "./plan.js";
 import { KAFKA_FAULTS, type KafkaFault, shortenPages } from "./planted-faults.js";
 import { drawKey, drawValue, Producer } from "./producer.js";
-import { judge } from "./verdicts.js";
+import { judge, type Outcome, observe } from "./verdicts.js";
 import { KafkaWorld, TOPIC } from "./world.js";
 
 const STEPS = 6;
@@ -33,7 +34,12 @@ export interface KafkaOptions {
   readonly plan?: Partial<KafkaPlan> | undefined;
 }
 
-export async function runKafka({ seed, omit, traced, plan }: KafkaOptions): Promise<HubsResult> {
+export async function runKafka({
+  seed,
+  omit,
+  traced,
+  plan,
+}: KafkaOptions): Promise<HubsResult & { readonly promises: PromiseCounts }> {
   const world = new KafkaWorld(seed, traced !== undefined, plan);
   const [faults, mishaps] = [new Faults(world, new Damages(world, seed)), new Mishaps(world)];
   const { clock, uncaught } = world.mesh;
@@ -53,7 +59,14 @@ export async function runKafka({ seed, omit, traced, plan }: KafkaOptions): Prom
   for (const { ranges } of world.sites) world.count("new ranges", Math.max(0, ranges - 1));
   const { findings, trace, counts } = world;
   const failure = findings[0] && `${findings[0].verdict}: ${findings[0].detail}`;
-  return { failure, findings, faults: { ...faults.counts, ...mishaps.counts }, trace, ...counts };
+  return {
+    failure,
+    findings,
+    faults: { ...faults.counts, ...mishaps.counts },
+    trace,
+    promises: world.cases.counts,
+    ...counts,
+  };
 }
 
 async function play(world: KafkaWorld, faults: Faults, mishaps: Mishaps): Promise<void> {
@@ -92,17 +105,25 @@ async function play(world: KafkaWorld, faults: Faults, mishaps: Mishaps): Promis
   producers[0]!.produce();
   await recover(world, producers);
   addConsumers(() => "new");
-  let findings: Finding[] = [];
+  let outcome: Outcome | undefined;
   await mesh.sleep(100);
   await world.settle(async () => {
-    findings = await judge(world, consumers);
+    outcome = await observe(world);
+    const findings = judge(world, outcome, consumers, trialCases(world));
     if (findings.length > 0) await acceptLosses(world);
     return findings.length;
   });
-  for (const { verdict, detail } of findings) world.find(verdict, detail);
+  for (const { verdict, detail } of judge(world, outcome!, consumers, world.cases)) world.find(verdict, detail);
   world.phase = "over";
   await Promise.all(world.nodes.map((node) => Promise.race([world.stop(node), node.ended])));
   await mesh.sleep(1);
+}
+
+/** The judges run again and again until the nodes have caught up. Only their last run counts its cases. */
+function trialCases({ sites }: KafkaWorld): Cases {
+  const cases = new Cases();
+  for (const { name, incidents } of sites) for (const { kind } of incidents) cases.raised(name, kind);
+  return cases;
 }
 
 /** Appends an event without the port. */
@@ -144,7 +165,7 @@ async function recover(world: KafkaWorld, producers: readonly Producer[]): Promi
     return pendingCount();
   });
   for (const producer of producers)
-    if (producer.pendingCount > 0 && !(await producer.waitsInVain()))
+    if (world.cases.violates(ACKNOWLEDGES, { waitsInVain: await producer.waitsInVain() }, producer.pendingCount > 0))
       world.find("served/stuck", `${producer.pendingCount} batches are never acknowledged`);
   await world.mesh.sleep(world.keepers.length > 1 ? COMPARED_MS : 1_000);
 }

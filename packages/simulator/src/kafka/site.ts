@@ -2,9 +2,25 @@
 import type { VirtualMachine, VirtualNode } from "@meshwork/events/testing";
 import { type PortSettings, type TestClient, VirtualPort } from "@meshwork/kafka/testing";
 import { stackOf } from "../events/run-events.js";
-import type { Stage } from "../events/stage.js";
+import { KEEPS_RANGE, NAMES_ONE_RECORD, ONE_OFFSET } from "./excuses.js";
+import type { KafkaWorld } from "./world.js";
 
 const RANGE_OFFSETS = 1e12;
+
+/** The warnings on which exceptions of the manual rely, each with a part of its text. */
+const WARNINGS = {
+  "new-range": "gets new offsets",
+  late: "consumers get them out of order",
+  "came-back": "have come back from other nodes",
+  overtaken: "names an event that retention has deleted",
+} as const;
+
+/**
+ * Something that has happened at a port. A fault has harmed its `log`, its `ledger` or its `commits`, the node has run
+ * without the port, or the port has warned. In a `setback`, the disk has gone back to an earlier state in a way that the
+ * node cannot notice. After `no-trace`, the disk looks as if the port had never served the topic.
+ */
+type Incident = "log" | "ledger" | "commits" | "setback" | "no-trace" | "no-port" | keyof typeof WARNINGS;
 
 /** A client has learnt that an offset names a record. An acknowledgement has no epoch. */
 export interface Sighting {
@@ -21,24 +37,18 @@ export class Site {
   port: VirtualPort | undefined;
   startsWithoutPort = false;
   offUntilMs = 0;
-  /** The times at which a mishap has taken something from the machine's log or ledger. */
-  readonly harmsMs: Record<"log" | "ledger", number[]> = { log: [], ledger: [] };
-  /**
-   * Counts the times that the disk has gone back to an earlier state in a way that the node cannot notice. An offset
-   * may name another record afterwards, but only in another epoch.
-   */
-  setbacks = 0;
-  /** Whether the port has warned that events have come after later events of their writer. */
-  hasWarnedOfOrder = false;
-  readonly #stage: Stage;
+  /** The serial numbers of the records that a fault has taken from this machine's disk. */
+  readonly lost = new Set<number>();
+  readonly incidents: { readonly kind: Incident; readonly atMs: number }[] = [];
+  readonly #world: KafkaWorld;
   readonly #settings: Partial<PortSettings>;
-  readonly #serials = new Map<string, number>();
-  readonly #offsets = new Map<string, number>();
+  /** The last sighting of each offset and of each record. */
+  readonly #sightings = new Map<string, Sighting & { readonly atMs: number }>();
   readonly #ranges = new Set<number>();
   readonly #waiting: (() => void)[] = [];
 
-  constructor(stage: Stage, machine: VirtualMachine, settings: Partial<PortSettings>) {
-    this.#stage = stage;
+  constructor(world: KafkaWorld, machine: VirtualMachine, settings: Partial<PortSettings>) {
+    this.#world = world;
     this.machine = machine;
     this.name = machine.name;
     this.#settings = settings;
@@ -49,16 +59,36 @@ export class Site {
     return this.#ranges.size;
   }
 
+  note(...kinds: Incident[]): void {
+    for (const kind of kinds) this.incidents.push({ kind, atMs: this.#world.nowMs });
+  }
+
+  has(kind: Incident, fromMs = 0, toMs = Number.POSITIVE_INFINITY): boolean {
+    return this.incidents.some((each) => each.kind === kind && fromMs <= each.atMs && each.atMs <= toMs);
+  }
+
   start(node: VirtualNode): void {
-    const stage = this.#stage;
-    const isLeftOut = this.startsWithoutPort && stage.phase === "faults";
+    const world = this.#world;
+    const isLeftOut = this.startsWithoutPort && world.phase === "faults";
     this.startsWithoutPort = false;
-    if (isLeftOut) stage.log(`${this.name} runs without the port`);
-    if (isLeftOut) return;
+    if (isLeftOut) {
+      world.log(`${this.name} runs without the port`);
+      this.note("no-port");
+      return;
+    }
+    const startMs = world.nowMs;
+    void node.ended.then(() => {
+      if (world.cases.violates(KEEPS_RANGE, { world, site: this }, this.has("new-range", startMs)))
+        world.find("offsets/given-up", `${this.name} has begun a new range without a cause`);
+    });
     const onLine = (line: string, stack: string | undefined) => {
-      stage.log(`${this.name} says: ${line}`);
-      this.hasWarnedOfOrder ||= line.includes("consumers get them out of order");
-      if (/^(Type|Range|Reference|Assertion)Error/.test(stack ?? "")) stage.find("ends/uncaught", stack!);
+      world.log(`${this.name} says: ${line}`);
+      for (const kind of Object.keys(WARNINGS) as (keyof typeof WARNINGS)[]) {
+        if (!line.includes(WARNINGS[kind])) continue;
+        this.note(kind);
+        world.cases.raised(this.name, kind);
+      }
+      if (/^(Type|Range|Reference|Assertion)Error/.test(stack ?? "")) world.find("ends/uncaught", stack!);
     };
     void Promise.race([node.ended, node.closing]).then(() => (this.port = undefined));
     VirtualPort.start(node, this.#settings, onLine).then(
@@ -67,7 +97,7 @@ export class Site {
         this.port = port;
         for (const wake of this.#waiting.splice(0)) wake();
       },
-      (error) => stage.find("served/port-stays-down", stackOf(error)),
+      (error) => world.find("served/port-stays-down", stackOf(error)),
     );
   }
 
@@ -79,30 +109,29 @@ export class Site {
 
   /** Within one lineage, offsets and records correspond to each other without exception. */
   lineageOf(offset: number): string {
-    return `${Math.floor(offset / RANGE_OFFSETS)} ${this.setbacks}`;
+    return `${Math.floor(offset / RANGE_OFFSETS)} ${this.incidents.filter(({ kind }) => kind === "setback").length}`;
   }
 
-  /** Judges a sighting against all earlier ones. `mayMove` is true if the record may have got a second offset. */
-  saw({ serial, partition, offset, epoch }: Sighting, mayMove: boolean): void {
-    const place = `${partition}/${offset}`;
-    this.#ranges.add(Math.floor(offset / RANGE_OFFSETS));
-    for (const name of [
-      `${place} after ${this.setbacks} setbacks`,
-      epoch !== undefined && `${place} in epoch ${epoch}`,
-    ]) {
-      if (name === false) continue;
-      const earlier = this.#serials.get(name) ?? serial;
-      this.#serials.set(name, serial);
-      if (earlier !== serial)
-        this.#stage.find("offsets/names-two", `at ${this.name}, ${name} names the records ${earlier} and ${serial}`);
-    }
-    const record = `${serial} ${this.lineageOf(offset)}`;
-    const earlier = this.#offsets.get(record) ?? offset;
-    this.#offsets.set(record, offset);
-    if (earlier !== offset && !mayMove)
-      this.#stage.find(
-        "offsets/moved",
-        `at ${this.name}, the record ${serial} has the offsets ${earlier} and ${offset}`,
-      );
+  /** Judges a sighting against the earlier sightings of its offset and of its record. */
+  saw(sighting: Sighting): void {
+    const world = this.#world;
+    const { serial, partition, offset, epoch } = sighting;
+    const [place, range] = [`${partition}/${offset}`, Math.floor(offset / RANGE_OFFSETS)];
+    this.#ranges.add(range);
+    const replace = (key: string) => {
+      const earlier = this.#sightings.get(key);
+      this.#sightings.set(key, { ...sighting, atMs: world.nowMs });
+      return earlier && { ...earlier, world, site: this, record: world.written[serial]!, sinceMs: earlier.atMs };
+    };
+    const namesTwo = (earlier: Sighting) =>
+      world.find("offsets/names-two", `at ${this.name}, ${place} names the records ${earlier.serial} and ${serial}`);
+    const ofOffset = replace(place);
+    if (ofOffset && world.cases.violates(NAMES_ONE_RECORD, ofOffset, ofOffset.serial !== serial)) namesTwo(ofOffset);
+    // Within one epoch, not even a setback excuses a second record.
+    const ofEpoch = epoch !== undefined && replace(`${place} in epoch ${epoch}`);
+    if (ofEpoch && ofEpoch.serial !== serial) namesTwo(ofEpoch);
+    const ofRecord = replace(`${serial} in range ${range}`);
+    if (ofRecord && world.cases.violates(ONE_OFFSET, ofRecord, ofRecord.offset !== offset))
+      world.find("offsets/moved", `at ${this.name}, the record ${serial} moves from ${ofRecord.offset} to ${offset}`);
   }
 }

@@ -1,7 +1,11 @@
 /** The machines of one run with Kafka ports, and all records that programs have written in it. */
 import type { KeepLimits } from "@meshwork/events";
+import { folderOfTopic, type VirtualDrive } from "@meshwork/events/testing";
 import type { TestRecord } from "@meshwork/kafka/testing";
 import { Random } from "@meshwork/protocol/testing";
+import { archivedText } from "../archive/archived-text.js";
+import { batchesOn } from "../events/damages.js";
+import type { Disturbance } from "../events/history.js";
 import { Stage } from "../events/stage.js";
 import { drawPlan, type KafkaPlan } from "./plan.js";
 import { Site } from "./site.js";
@@ -27,13 +31,14 @@ export interface Written extends TestRecord {
 export const serialsIn = (text: string): number[] =>
   [...text.matchAll(/"serial":(\d+)/g)].map(([, digits]) => Number(digits));
 
+export const serialsOn = (drive: VirtualDrive): number[] =>
+  batchesOn(drive.diskAt(folderOfTopic(TOPIC))).flatMap(({ batch }) => serialsIn(batch.bytes.toString("latin1")));
+
 export class KafkaWorld extends Stage<KafkaPlan> {
   readonly mainTopic = TOPIC;
   readonly sites: Site[] = [];
   /** The index of each entry is its serial number. */
   readonly written: Written[] = [];
-  /** The records that a mishap has removed from any disk. */
-  readonly harmed = new Set<number>();
   /** Counts what the judges have checked, to show that they had something to judge. */
   readonly counts: Record<string, number> = {};
   hasAcceptedLoss = false;
@@ -79,9 +84,30 @@ export class KafkaWorld extends Stage<KafkaPlan> {
     }
   }
 
-  /** Whether any fault has removed or damaged a copy of the record. */
-  isHarmed(serial: number): boolean {
-    return this.harmed.has(serial) || this.casualtiesOf(TOPIC).damaged.has(serial);
+  /** Records that a fault has just taken these records from the machine's log. */
+  override onDamage(machine: string, serials: readonly number[]): void {
+    const site = this.siteOf(machine);
+    const left = new Set(this.mesh.machines.flatMap(({ drive }) => serialsOn(drive)));
+    site.note("log");
+    for (const serial of serials) {
+      site.lost.add(serial);
+      if (!left.has(serial)) this.casualtiesOf(TOPIC).destroyed.add(serial);
+    }
+  }
+
+  /** Whether a fault has taken any copy of the record. */
+  isHarmed({ serial }: Written): boolean {
+    return this.sites.some(({ lost }) => lost.has(serial));
+  }
+
+  /** Whether a fault has taken the record's last copy on a disk, and the archive lacks the record too. */
+  isDestroyed({ serial }: Written): boolean {
+    return this.casualtiesOf(TOPIC).destroyed.has(serial) && !serialsIn(archivedText(this.mesh)).includes(serial);
+  }
+
+  /** Without a site, a disturbance of any machine counts. */
+  hasHad(kind: Disturbance["kind"], site: Site | undefined, sinceMs = 0): boolean {
+    return this.history.since(sinceMs).some((each) => each.kind === kind && (!site || each.machine === site.name));
   }
 
   count(name: string, by = 1): void {
