@@ -195,6 +195,7 @@ test("the Alerts tab lists the open problems by kind, and folds a long list", as
   }));
   const counts = { errors: 5, warnings: 1 };
   fixture.setAnswer("/api/problems", { ...counts, open: listed, leftOut: 0 });
+  fixture.setAnswer("/api/alerts", { atMs: 0, counts: {}, alerts: [], rules: [] });
   fixture.send({
     cluster: { ...snapshotOf(nodes, []).cluster, problems: { ...counts, open: listed.slice(0, 5), leftOut: 1 } },
   });

@@ -8,7 +8,7 @@
  * `ProblemWatch` owns this object, which holds two times for each kind of problem that is open at a node.
  */
 import { needsAttention, type OpenProblem, type ProblemList } from "@meshwork/base";
-import { hasTrait } from "../alerts/catalogue.js";
+import { ALERT_RULES, hasTrait } from "../alerts/catalogue.js";
 import { listOf, type Verdict, verdict } from "../alerts/verdict.js";
 
 /** An alert about a topic needs up to two answers of the node, which come a minute apart. */
@@ -48,7 +48,9 @@ const isShared = ({ code }: Verdict): boolean => code === "M038" || code === "M0
 function covers(alert: Verdict, { name, mesh }: NodeProblems, problem: OpenProblem): boolean {
   // M033 is the same alert as M017, for the disks of leaves.
   if (alert.code !== problem.alert && !(alert.code === "M033" && problem.alert === "M017")) return false;
-  const isOfMesh = alert.mesh === mesh && (alert.node === null || hasTrait(alert.code, "posts-rise"));
+  // An alert about an absent keeper names that keeper, and not the nodes that wait for it.
+  const isOfAbsence = ALERT_RULES[alert.code].outage === "asks-roster";
+  const isOfMesh = alert.mesh === mesh && (alert.node === null || isOfAbsence || hasTrait(alert.code, "posts-rise"));
   return isOfMesh || alert.node === name || alert.cause.includes(name);
 }
 

@@ -109,6 +109,20 @@ test.each([
   expect(model.cluster()).toMatchObject({ health: { state: "known" }, problems: { errors: 1 } });
 });
 
+test("a node that waits for a lost keeper adds no message to the alert about that keeper", async () => {
+  const { node, model, has, pass } = start();
+  await pass(20_000);
+  node.depart(office.id, "left", [], 20_000);
+  has(till, { ...SHUT, severity: "warning", alert: "M028" });
+  await pass(5 * MINUTE_MS);
+  const codes = model.alerts.views().map(({ code }) => code);
+  expect([model.cluster().problems?.warnings, codes.includes("M028"), codes.includes("M039")]).toEqual([
+    1,
+    true,
+    false,
+  ]);
+});
+
 test("a warning about a past incident is listed, and leaves the mesh healthy", async () => {
   const { model, has, pass } = start();
   has(office, { ...SHUT, severity: "warning", policy: "incident" });
