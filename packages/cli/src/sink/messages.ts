@@ -14,9 +14,12 @@ const NO_ANSWER = ["MESH_E_NO_CANDIDATE", "MESH_E_UNREACHABLE", "MESH_E_TIMEOUT"
 /** A running sink or source gives a keeper this long to restart, before the keeper's absence is a problem. */
 const RESTART_MS = 30_000;
 
-/** Returns a function that takes each report, and says whether it is a failure that a keeper's restart explains. */
-export function restartWatch(clock: HostClock): (report: SinkReport | ImportReport) => boolean {
-  let failsSinceMs: number | undefined = Number.NEGATIVE_INFINITY;
+/**
+ * Returns a function that takes each report, and says whether it is a failure that a keeper's restart explains. A
+ * command says at once that it finds no keeper. A sink that starts with its node first lets the node find the keepers.
+ */
+export function restartWatch(clock: HostClock, startsWithNode = false): (report: SinkReport | ImportReport) => boolean {
+  let failsSinceMs = startsWithNode ? undefined : Number.NEGATIVE_INFINITY;
   return (report) => {
     if (report.kind === "started" || report.kind === "recovered") failsSinceMs = undefined;
     if (report.kind !== "failed") return false;
@@ -60,6 +63,7 @@ export function inWords(
   clock: HostClock,
   print: (message: SinkMessage) => void,
   progressMs: number,
+  { startsWithNode = false } = {},
 ): SinkOutput {
   const progresses = new RepeatLimit(progressMs);
   /** The last report of each kind in `PROBLEMS`. Unlike the problems of a target, these problems have no subject. */
@@ -69,7 +73,7 @@ export function inWords(
     if (line === undefined) print({ event: "notice", level: hasEnded ? "info" : "warn", message });
     else if (!hasEnded) print({ ...line, message });
   });
-  const isRestart = restartWatch(clock);
+  const isRestart = restartWatch(clock, startsWithNode);
   const report = (report: SinkReport): void => {
     if (isRestart(report)) return;
     // A recovery is printed only if its failure was printed.

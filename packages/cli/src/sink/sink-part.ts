@@ -28,8 +28,9 @@ export const sinkPart = {
     for (const sink of plan.sinks) {
       const print = ({ level, message }: Pick<SinkMessage, "level" | "message">): void =>
         report({ kind: "status", level, message: `sink ${sink.target.label}: ${message}` });
+      const output = inWords(sink.target, clock, print, PROGRESS_MS, { startsWithNode: true });
       sinks
-        .run({ ...sink, clock, random: random.next, ...inWords(sink.target, clock, print, PROGRESS_MS) })
+        .run({ ...sink, clock, random: random.next, ...output })
         .catch((error: Error) =>
           problems.raise(
             SINK_PROBLEMS["sink-not-started"],
