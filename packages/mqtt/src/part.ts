@@ -42,7 +42,11 @@ export const mqttPart: NodePart<{ readonly settings: MqttSettings }, RealHost> =
       },
     });
     const broker = await tellIfSlow(clock, starting, () =>
-      problems.raise("mqtt-slow-start", "", "they can connect when this hub has caught up with its messages"),
+      host.report({
+        kind: "status",
+        level: "info",
+        message: "MQTT clients can connect when this hub has caught up with its messages",
+      }),
     );
     const server = new Server({ broker, logins: new Logins(clients, settings.needsLogin) });
     const listeners = await openListeners(host, settings, {

@@ -69,14 +69,6 @@ export const MQTT_PROBLEMS = problemKinds({
     meaning: "Subscribers of a new hub do not get the messages from before its first start.",
     advice: "If the messages are newer than that, check the clocks of both machines.",
   },
-  "mqtt-slow-start": {
-    code: "MESH_E_CLIENTS",
-    policy: "incident",
-    severity: "note",
-    warningName: "MeshworkWarning",
-    meaning: "The MQTT hub reads its messages before it accepts clients.",
-    advice: "Wait until the node is ready.",
-  },
   "mqtt-limit-reached": {
     code: "MESH_E_OVERLOADED",
     policy: "incident",
