@@ -200,6 +200,9 @@ export class GroupLeader {
     for await (const other of this.#options.source.others(skipped, this.#end.signal)) {
       this.#lanes!.learn(other);
       again.merge(other.again);
+      // Compaction keeps only the newest record, which may lack this leader's progress and beginning. The merged state is
+      // stored at the next tick, because two leaders that stored it at once would keep each other busy.
+      this.#hasChanged = true;
       this.#endSettled();
     }
   }
@@ -452,7 +455,7 @@ export class GroupLeader {
       if (++this.#ticks % TICKS_PER_LETTER_CHECK === 0) this.#checkLetters().catch((error) => this.#fail(error));
       // Store the group's state if the number of running jobs has changed, because other keepers display that number.
       // Otherwise the number would be stored only when the next job ends, and a job can take an hour.
-      if (this.#core.running !== this.#runningStored) void this.#save();
+      if (this.#hasChanged || this.#core.running !== this.#runningStored) void this.#save();
       this.#tick();
     });
   }

@@ -319,7 +319,12 @@ export class TopicSource implements GroupSource {
     const { topics, share } = this.#options;
     for await (const record of this.#store.later(topics.host.self.id, signal, share)) {
       const { done, again } = record;
-      if (!done.contains(skipped)) throw new MeshError("MESH_E_CLOSED", "another keeper has begun the group earlier");
+      if (!done.contains(skipped)) {
+        // Store the merged record now. Otherwise compaction could delete the earlier beginning before a worker joins.
+        const merged = new TopicSource(this.#options);
+        await merged.save(await merged.load(signal), 0);
+        throw new MeshError("MESH_E_CLOSED", "another keeper has begun the group earlier");
+      }
       const withDelays = record.position.delays && record.position.unparked.map((each) => each.without(record.skipped));
       const lanes = [...(record.lanes?.positions ?? [])].map(
         ([filter, { common }]) => [filter, common.without(record.skipped)] as const,

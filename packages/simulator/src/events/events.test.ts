@@ -96,6 +96,16 @@ describe("with four kinds of faults", () => {
   });
 });
 
+test.each([
+  [3, "no worker runs when the sides meet"],
+  [7, "workers run on both sides"],
+])("a group that begins on both sides of a split loses no job in schedule %i, in which %s", async (seed) => {
+  const apart = { beginsApart: true, keepers: 2, keyShare: 1, programs: ["workers", "tables", "readers", "derive"] };
+  const { failure, promises } = await runEvents({ seed, plan: { ...ORDINARY, ...apart } });
+  expect(failure).toBeUndefined();
+  expect(promises["job-order"]!.excused["job-order/two-beginnings"]!.broken).toBeGreaterThan(0);
+});
+
 type Rule = [PlantedFault, Verdict, seed: number, Partial<Plan>];
 /** This case runs only with MESH_TEST_FULL=1, because it takes as long as all other cases together. */
 const WITH_FLOOD: Rule = [
@@ -119,7 +129,7 @@ test.each<Rule>([
   ["give-back-waiting-jobs", "prefetch/hoarded", 1, workers],
   ["drop-waiting-jobs", "prefetch/started-late", 17, workers],
   ["spare-waiting-jobs", "prefetch/attempt-lost", 5, workers],
-  ["later-time-wins", "tables/differ", 8, { programs: ["tables"], faults: ["split", "clock"], tableLimits: {} }],
+  ["later-time-wins", "tables/differ", 36, { programs: ["tables"], faults: ["split", "clock"], tableLimits: {} }],
   ["follow-tables", "offline/old-price", 4, { programs: ["tables"] }],
   ["hear-keepers", "offline/wrong-time", 4, { programs: ["tables"] }],
   ["store-confirmations", "cursors/moved-back", 1, { programs: ["readers"] }],

@@ -41,6 +41,8 @@ export interface Plan {
   readonly damages: readonly Damage[];
   /** In a wild run, faults pile up. In any other run, a fault begins only when the earlier faults have ended. */
   readonly isWild: boolean;
+  /** Whether the first keeper is split off until the faults are over, and groups begin with `from: "now"` on both sides. */
+  readonly beginsApart?: boolean;
   /** Whether the machines start one after the other, while programs already run. */
   readonly isStaggered: boolean;
   /**

@@ -149,6 +149,7 @@ async function play(world: World, faults: Faults): Promise<void> {
   const { mesh, random, plan, workloads } = world;
   for (const machine of mesh.machines)
     mesh.clock.after(plan.isStaggered ? random.int(30_000) : random.int(200), () => world.start(machine));
+  const rejoin = plan.beginsApart ? splitOff(world, "keeper1") : undefined;
   await mesh.sleep(random.pick([300, RECOVERY_MS + 1_000]));
   const faultChance = random.pick([0.05, 0.15, 0.4]);
   for (let step = 0; step < STEPS; step++) {
@@ -162,12 +163,23 @@ async function play(world: World, faults: Faults): Promise<void> {
   world.log("the faults are over");
   world.phase = "healed";
   faults.heal();
+  rejoin?.();
   for (const machine of mesh.machines) world.start(machine);
   await mesh.sleep(2 * RECOVERY_MS);
   for (const workload of workloads) await workload.finish();
   world.phase = "over";
   await Promise.all(world.nodes.map((node) => Promise.race([world.stop(node), node.ended])));
   await mesh.sleep(1);
+}
+
+/** Returns a function that ends the split. */
+function splitOff({ mesh, history }: World, name: string): () => void {
+  const end = history.begin("split", undefined, [name]);
+  mesh.split(name);
+  return () => {
+    mesh.heal();
+    end();
+  };
 }
 
 const hasOpenFault = ({ history, nowMs }: World): boolean => history.since(nowMs).some(({ toMs }) => toMs > nowMs);

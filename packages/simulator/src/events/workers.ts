@@ -36,8 +36,8 @@ export class Workers implements Workload {
 
   constructor(world: World, writers: Writers, topic: string, group: string) {
     const { random, mesh } = world;
-    const from =
-      topic === TOPICS.events && !world.plan.faults.includes("clock") && random.chance(0.25) ? "now" : undefined;
+    const mayBeginNow = topic === TOPICS.events && !world.plan.faults.includes("clock");
+    const from = mayBeginNow && (world.plan.beginsApart || random.chance(0.25)) ? "now" : undefined;
     // If the handlers of this run may block their process, set a long `graceMs`, as the manual advises. The group then
     // waits that long before it reassigns the jobs of a worker that does not answer.
     const graceMs = world.plan.computingShare > 0 ? 120_000 : undefined;
@@ -46,7 +46,10 @@ export class Workers implements Workload {
     this.#topic = topic;
     this.#options = { group, retries: random.pick([0, 1, 3]), from, graceMs };
     this.#salt = random.int(2 ** 30);
-    this.#homes = random.sample(mesh.machines, random.intBetween(1, 2)).map(({ name }) => name);
+    const homes = world.plan.beginsApart
+      ? world.keepers.slice(0, 1)
+      : random.sample(mesh.machines, random.intBetween(1, 2));
+    this.#homes = homes.map(({ name }) => name);
     this.#judge = new GroupJudge(world, group, graceMs);
     this.#judge.firstSerial = from === "now" ? Number.POSITIVE_INFINITY : 0;
   }
