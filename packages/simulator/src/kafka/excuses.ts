@@ -52,11 +52,7 @@ export const NAMES_ONE_RECORD: Guarantee<Since> = { promise: "kafka-offsets", ex
 export const KEEPS_COMMITS: Guarantee<Since> = {
   promise: "kafka-offsets",
   aspect: "commits",
-  excuses: [
-    SET_BACK,
-    NEW_RANGE,
-    { exception: "job-once/progress-lost", applies: ({ site, sinceMs }) => site.has("commits", sinceMs) },
-  ],
+  excuses: [SET_BACK, NEW_RANGE],
 };
 
 export const NEVER_GOES_BACK: Guarantee<Since & { readonly isFetch: boolean }> = {
@@ -73,18 +69,13 @@ export const NEVER_GOES_BACK: Guarantee<Since & { readonly isFetch: boolean }> =
   ],
 };
 
-/** A retry can store a record again if the producer's port has lost what it knew of the first attempt. */
+/** A retry can store a record again if the producer's node has lost the first attempt. */
 export const STORED_ONCE: Guarantee<OfRecord> = {
   promise: "kafka-once",
   excuses: [
     {
       exception: "kafka-once/records-lost",
       applies: ({ record }) => record.producer !== undefined && record.site.lost.has(record.serial),
-    },
-    {
-      exception: "kafka-once/no-port",
-      applies: ({ world, record: { producer, site, atMs, acknowledgedAtMs } }) =>
-        producer !== undefined && deletesEvents({ world, site }) && site.has("ledger", atMs, acknowledgedAtMs),
     },
   ],
 };
@@ -115,16 +106,7 @@ export const DURABLE: Guarantee<OfRecord> = {
 export const ONE_OFFSET: Guarantee<OfRecord & Since> = {
   promise: "kafka-order",
   aspect: "once",
-  excuses: [
-    SET_BACK,
-    {
-      exception: "kafka-order/came-back",
-      applies: ({ world, record }) => world.hasAcceptedLoss && world.isHarmed(record),
-      problem: "came-back",
-      raisedBy,
-    },
-    ...STORED_ONCE.excuses,
-  ],
+  excuses: [SET_BACK, ...STORED_ONCE.excuses],
 };
 
 /** `record` is the older of two records. Another keeper passes on later events without those that it has deleted. */

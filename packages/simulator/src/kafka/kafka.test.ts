@@ -52,6 +52,13 @@ const SMALL: Partial<KafkaPlan> = {
   ...{ faults: ["crash"], damages: [], mishaps: [] },
 };
 
+test("a port that deletes events and loses its ledger can forget a producer, as the manual says", async () => {
+  const plan: Partial<KafkaPlan> = { ...SMALL, policy: "retention", mishaps: ["lost-ledger"] };
+  const isUsed = async (seed: number) =>
+    (await runKafka({ seed, plan })).promises["kafka-once (producers)"]?.excused["kafka-once/no-port"]?.broken;
+  for (let seed = 10; !(await isUsed(seed)); ) expect(++seed).toBeLessThan(3 * MORE_SEEDS);
+});
+
 test.each<[KafkaFault, Verdict, seed: number, Partial<KafkaPlan>]>([
   ["begin-new-range", "offsets/names-two", 2, { mishaps: ["lost-ledger"], policy: "retention" }],
   ["keep-offset-at-repair", "offsets/moved", 13, { keepers: 2, mishaps: ["lost-log-file"] }],

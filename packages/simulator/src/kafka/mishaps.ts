@@ -128,7 +128,6 @@ export class Mishaps {
       const isWhole = random.chance(0.3);
       site.note("ledger");
       for (const file of filesIn(drive, LOG_FOLDER, /^offsets/)) await remove(drive, file);
-      if (isWhole) site.note("commits");
       for (const file of isWhole ? filesIn(drive, PORT_FOLDER, /./) : []) await remove(drive, file);
     },
     "lost-log-file": async (site, drive) => {

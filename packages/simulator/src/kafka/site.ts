@@ -11,16 +11,15 @@ const RANGE_OFFSETS = 1e12;
 const WARNINGS = {
   "new-range": "gets new offsets",
   late: "consumers get them out of order",
-  "came-back": "have come back from other nodes",
   overtaken: "names an event that retention has deleted",
 } as const;
 
 /**
- * Something that has happened at a port. A fault has harmed its `log`, its `ledger` or its `commits`, the node has run
+ * Something that has happened at a port. A fault has harmed its `log` or its `ledger`, the node has run
  * without the port, or the port has warned. In a `setback`, the disk has gone back to an earlier state in a way that the
  * node cannot notice. After `no-trace`, the disk looks as if the port had never served the topic.
  */
-type Incident = "log" | "ledger" | "commits" | "setback" | "no-trace" | "no-port" | keyof typeof WARNINGS;
+type Incident = "log" | "ledger" | "setback" | "no-trace" | "no-port" | keyof typeof WARNINGS;
 
 /** A client has learnt that an offset names a record. An acknowledgement has no epoch. */
 export interface Sighting {
@@ -63,8 +62,8 @@ export class Site {
     for (const kind of kinds) this.incidents.push({ kind, atMs: this.#world.nowMs });
   }
 
-  has(kind: Incident, fromMs = 0, toMs = Number.POSITIVE_INFINITY): boolean {
-    return this.incidents.some((each) => each.kind === kind && fromMs <= each.atMs && each.atMs <= toMs);
+  has(kind: Incident, fromMs = 0): boolean {
+    return this.incidents.some((each) => each.kind === kind && fromMs <= each.atMs);
   }
 
   start(node: VirtualNode): void {
