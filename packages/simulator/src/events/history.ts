@@ -68,10 +68,6 @@ export class History {
     return this.#disturbances.filter(({ toMs }) => toMs + RECOVERY_MS > timeMs);
   }
 
-  isCalmSince(timeMs: number): boolean {
-    return this.since(timeMs).length === 0;
-  }
-
   has(kind: Disturbance["kind"]): boolean {
     return this.#disturbances.some((disturbance) => disturbance.kind === kind);
   }
