@@ -60,11 +60,14 @@ export class DeadLetters {
     return this.#ended.size > 0 && !isAgain && this.#ended.has(id);
   }
 
-  async store(job: LeaderJob, error: string, attempts: number): Promise<void> {
+  /** Resolves with the id of the new letter, or with undefined if another leader has stored one. */
+  async store(job: LeaderJob, error: string, attempts: number): Promise<string | undefined> {
     const { source, signal } = this.#options;
-    if (this.has(job)) return;
+    if (this.has(job)) return undefined;
     this.#storing.add(job.id);
-    this.#own.add(await source.deadLetter(job, error, attempts, signal).finally(() => this.#storing.delete(job.id)));
+    const id = await source.deadLetter(job, error, attempts, signal).finally(() => this.#storing.delete(job.id));
+    this.#own.add(id);
+    return id;
   }
 
   /** Looks for unexpected letters, and resolves with whether it has found any. Call this regularly. */

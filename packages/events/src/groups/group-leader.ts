@@ -368,8 +368,9 @@ export class GroupLeader {
       // called while the leader is still carrying out its previous decisions.
       const whole = await (job.isShelved ? this.#shelf.contentOf(job) : job);
       const isDiscarded = job.isAgain && job.isIn(this.#state.again);
-      if (!isDiscarded) await this.#letters.store(whole ?? job, error, attempts);
+      const letterId = isDiscarded ? undefined : await this.#letters.store(whole ?? job, error, attempts);
       if (this.#core.get(job.id) !== job) return;
+      this.#retried!.failed(job, letterId);
       this.#done(job);
       this.#handle({ kind: "stored", id: job.id });
     };

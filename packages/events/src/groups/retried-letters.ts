@@ -105,6 +105,21 @@ export class RetriedLetters {
     } else if (job.isAgain) setNewest(this.#rerun, job.id, true, MAX_RERUN);
   }
 
+  /**
+   * Call this before `markDone` if the job has become a dead letter. An operator can retry that letter while the leader
+   * still waits for its copy. It is then not a duplicate of the job, and has to run.
+   */
+  failed({ id }: LeaderJob, letterId: string | undefined): void {
+    const duplicates = this.#duplicates.get(id) ?? [];
+    const retried = duplicates.find((each) => each.letterId === letterId);
+    if (retried === undefined) return;
+    this.#duplicates.set(
+      id,
+      duplicates.filter((each) => each.letterId !== letterId),
+    );
+    this.#options.later(() => this.#offer(retried));
+  }
+
   /** Records the end of any job of the group. */
   markDone(job: LeaderJob): void {
     const { again } = this.#options;

@@ -36,8 +36,9 @@ export function limitDelays(): Restore {
 /** Calls `run` when a dead letter is stored, and the group's position does not reflect it yet. */
 export const onDeadLetter = (run: () => void): Restore =>
   replace(DeadLetters, "store", (store) => async (...letter) => {
-    await store(...letter);
+    const id = await store(...letter);
     run();
+    return id;
   });
 
 /** Calls `run` right before each handler, with the number of the job's earlier attempts that have used up no retry. */

@@ -57,6 +57,10 @@ test("old events expire in schedule 96, in which a crash sets a keeper's running
   expect((await runEvents({ seed: 96, plan: { isWild: true } })).failure).toBeUndefined();
 });
 
+test("a job runs again in schedule 88, in which it is retried while its dead letter is being copied", async () => {
+  expect((await runEvents({ seed: 88 })).failure).toBeUndefined();
+});
+
 test("a seed always gives the same schedule", async () => {
   const traceOf = async () => (await runEvents({ seed: 6, traced: "" })).trace;
   expect(await traceOf()).toEqual(await traceOf());
