@@ -1,7 +1,9 @@
 /** Composes the areas of the port on a node, which may be real or simulated. The broker opens no socket. */
+
 import { pollUntil } from "@meshwork/base";
 import { PortProblems } from "@meshwork/clients";
 import type { PartHost } from "@meshwork/node/parts";
+import { BufferPool } from "./buffer-pool.js";
 import type { Area, BrokerHost, PortSettings } from "./call.js";
 import type { ClientList } from "./connection/login.js";
 import { Server } from "./connection/server.js";
@@ -18,7 +20,8 @@ const ANSWER_MS = 2_000;
 export function brokerHostOf(node: PartHost, settings: PortSettings): BrokerHost {
   const { self, clock, random, diskAt, events, members, report } = node;
   const problems = new PortProblems(node.problems, `Kafka port of ${self.name}`, KAFKA_PROBLEMS);
-  return { self, clock, random, diskAt, events, members, problems, report, settings };
+  const buffers = new BufferPool(clock, events.shares.own);
+  return { self, clock, random, diskAt, events, members, problems, report, settings, buffers };
 }
 
 export class Broker {

@@ -2,6 +2,7 @@
 import type { Share } from "@meshwork/base";
 import type { PortProblems } from "@meshwork/clients";
 import type { PartHost } from "@meshwork/node/parts";
+import type { BufferPool } from "./buffer-pool.js";
 import type { KAFKA_PROBLEMS } from "./problem-table.js";
 import type { ApiName, RequestOf, ResponseOf } from "./wire/messages.js";
 
@@ -27,6 +28,7 @@ export interface PortSettings {
 /** The node's services and the port's settings. The broker passes this object to each area. */
 export interface BrokerHost extends Omit<PartHost, "problems"> {
   readonly settings: PortSettings;
+  readonly buffers: BufferPool;
   readonly problems: PortProblems<keyof typeof KAFKA_PROBLEMS>;
 }
 

@@ -1,9 +1,10 @@
 /** Connects the port's broker and its listeners with a node. */
 import { Certificate, KnownClients, loginsAt } from "@meshwork/clients";
-import type { NodePart, RealHost } from "@meshwork/node/parts";
+import { findNativeCrc32c, type NodePart, type RealHost } from "@meshwork/node/parts";
 import { Broker, brokerHostOf } from "./broker.js";
 import { openListeners } from "./listeners/listeners.js";
 import { type KafkaSettings, kafkaSettings } from "./options.js";
+import { useNativeCrc32c } from "./wire/crc32c.js";
 
 export const kafkaPart: NodePart<{ readonly settings: KafkaSettings }, RealHost> = {
   plan(given) {
@@ -15,6 +16,7 @@ export const kafkaPart: NodePart<{ readonly settings: KafkaSettings }, RealHost>
   },
 
   async start(node, { settings }) {
+    useNativeCrc32c(findNativeCrc32c());
     const host = brokerHostOf(node, settings);
     const { problems } = host;
     const broker = await Broker.start(host, new KnownClients(node.dataDir, problems));

@@ -184,11 +184,19 @@ export class Connection {
     stream.cork();
     while (this.#running[0]?.answer !== undefined) {
       const { answer, share, room } = this.#running.shift()!;
-      if (stream.writable) for (const part of answer!) stream.write(part);
+      if (stream.writable) for (const part of answer!) this.#write(part, share);
       share.close();
       room?.release();
     }
     stream.uncork();
+  }
+
+  /** The share of a request owns the buffers of its answer, until the socket has taken their bytes. */
+  #write(part: Buffer, owner: Share): void {
+    const { buffers } = this.#options.host;
+    const { stream } = this.#incoming;
+    buffers.checkOwner(part.buffer, owner);
+    stream.write(part, (error) => error || stream.destroyed || buffers.release(part.buffer, owner));
   }
 
   /** Begins the next request if it has arrived and may run. Returns whether it has done so. */

@@ -3,9 +3,11 @@
  * read them again. Only batches are cached, never their absence, and a reader must check that a batch is not deleted.
  *
  * `Readers` owns two caches, one for the disk and one for archives. A cache drops its least recently used chunks when
- * it exceeds `maxBytes`, and `sweep` drops the chunks that nobody uses.
+ * it exceeds `maxBytes`, and `sweep` drops the chunks that nobody uses. The memory of a dropped chunk is reused, so a
+ * reader must find its batch again after each wait.
  */
 import { type Batch, type EventId, endOfEventAt, HEAD_BYTES } from "@meshwork/log";
+import type { BufferPool } from "../buffer-pool.js";
 
 /** Batches are dropped in chunks of about this size. */
 const CHUNK_BYTES = 512 * 1024;
@@ -14,6 +16,7 @@ const BATCH_OBJECT_BYTES = 700;
 
 export interface CachedBatch {
   readonly batch: Batch;
+  readonly chunk: { readonly isDropped: boolean };
   /** Where the length of each event lies in the batch. `startOfEvent` fills this list when it is first needed. */
   starts: Int32Array | undefined;
 }
@@ -32,7 +35,10 @@ interface Chunk {
   readonly topic: CachedTopic;
   /** The authors that have segments in this chunk. */
   readonly authors: Set<string>;
+  /** The chunk is an owner of the memory in which its batches lie. */
+  readonly memories: Set<ArrayBufferLike>;
   bytes: number;
+  isDropped: boolean;
   /** Whether the chunk was used since the last sweep. */
   isUsed: boolean;
 }
@@ -52,12 +58,14 @@ export function startOfEvent(cached: CachedBatch, n: number): number {
 
 export class BatchCache {
   readonly maxBytes: number;
+  readonly buffers: BufferPool;
   bytes = 0;
   /** The least recently used chunk comes first. */
   readonly #chunks = new Set<Chunk>();
   #newest: Chunk | undefined;
 
-  constructor(maxBytes: number) {
+  constructor(maxBytes: number, buffers: BufferPool) {
+    this.buffers = buffers;
     this.maxBytes = maxBytes;
   }
 
@@ -93,6 +101,8 @@ export class BatchCache {
       if (chunk === this.#newest) this.#newest = undefined;
       this.bytes -= chunk.bytes;
       chunk.topic.forget(chunk);
+      chunk.isDropped = true;
+      for (const memory of chunk.memories) this.buffers.release(memory, chunk);
     }
   }
 }
@@ -102,9 +112,8 @@ export class CachedTopic {
   readonly cache: BatchCache;
   readonly #segments = new Map<string, Segment[]>();
   #last = { writer: "", incarnation: "", author: "" };
-  /** The chunk that takes further batches, and the memory in which its last batch lies. */
+  /** The chunk that takes further batches. */
   #open: Chunk | undefined;
-  #memory: ArrayBufferLike | undefined;
 
   constructor(cache: BatchCache) {
     this.cache = cache;
@@ -137,10 +146,8 @@ export class CachedTopic {
 
   /** Adds the batches that the cache lacks, and returns the memory that they take. */
   add(batches: readonly Batch[]): number {
-    if (this.#open === undefined || this.#open.bytes >= CHUNK_BYTES) {
-      this.#open = { topic: this, authors: new Set(), bytes: 0, isUsed: true };
-      this.#memory = undefined;
-    }
+    if (this.#open === undefined || this.#open.bytes >= CHUNK_BYTES)
+      this.#open = { topic: this, authors: new Set(), memories: new Set(), bytes: 0, isDropped: false, isUsed: true };
     const chunk = this.#open;
     let bytes = 0;
     let segments: Segment[] = [];
@@ -156,16 +163,19 @@ export class CachedTopic {
       const { first, last } = batch;
       if (this.#findIn(segments, first) !== undefined && this.#findIn(segments, last) !== undefined) continue;
       const newest = segments.at(-1);
-      const cached: CachedBatch = { batch, starts: undefined };
+      const cached: CachedBatch = { batch, chunk, starts: undefined };
       if (newest?.chunk === chunk && newest.last < first) {
         newest.batches.push(cached);
         newest.lasts.push(last);
         newest.last = last;
       } else segments.push({ chunk, batches: [cached], lasts: [last], first, last });
+      bytes += BATCH_OBJECT_BYTES + 4 * (last - first);
       // A batch keeps all the memory alive that it shares with the batches of the same read.
       const { buffer } = batch.bytes;
-      bytes += (buffer === this.#memory ? 0 : buffer.byteLength) + BATCH_OBJECT_BYTES + 4 * (last - first);
-      this.#memory = buffer;
+      if (chunk.memories.has(buffer)) continue;
+      chunk.memories.add(buffer);
+      this.cache.buffers.retain(buffer, chunk);
+      bytes += buffer.byteLength;
     }
     this.cache.grow(chunk, bytes);
     return bytes;
@@ -173,7 +183,7 @@ export class CachedTopic {
 
   /** The cache calls this when it has dropped the chunk. */
   forget(chunk: Chunk): void {
-    if (chunk === this.#open) this.#open = this.#memory = undefined;
+    if (chunk === this.#open) this.#open = undefined;
     for (const author of chunk.authors) {
       const left = this.#segments.get(author)?.filter((segment) => segment.chunk !== chunk) ?? [];
       if (left.length > 0) this.#segments.set(author, left);

@@ -7,7 +7,7 @@
  *
  * `next` works without waiting, and allocates nothing for an event. When it cannot go on, `stop` says why.
  */
-import { isThenable, type Share } from "@meshwork/base";
+import { invariant, isThenable, type Share } from "@meshwork/base";
 import { type Batch, type EventId, endOfEventAt, LENGTH_BYTES } from "@meshwork/log";
 import type { Author, Ledger, Runs } from "../ledger/ledger.js";
 import { StoredEvent } from "../records/stored-event.js";
@@ -74,7 +74,7 @@ export class EventCursor {
       this.#following--;
       this.#lastOffset++;
       this.n++;
-      this.#eventEnd = readEventAt(this.batch, this.#eventEnd);
+      this.#eventEnd = readEventAt(this.#cached!, this.#eventEnd);
       return true;
     }
     return this.#search(end);
@@ -109,7 +109,7 @@ export class EventCursor {
       this.#lastOffset = this.offset;
       this.#following = Math.min(begin + runs.counts[run]! - this.offset - 1, this.batch.last - n) | 0;
       this.#stepsLeft -= this.#following;
-      this.#eventEnd = readEventAt(this.batch, startOfEvent(this.#cached!, n));
+      this.#eventEnd = readEventAt(this.#cached!, startOfEvent(this.#cached!, n));
       return true;
     }
     return this.stopFor("end");
@@ -203,7 +203,8 @@ export class EventCursor {
 export const event: StoredEvent = new StoredEvent();
 
 /** Reads the event whose length lies at the offset `at` of the batch, and returns the offset after the event. */
-export function readEventAt(batch: Batch, at: number): number {
+export function readEventAt({ batch, chunk }: CachedBatch, at: number): number {
+  invariant(!chunk.isDropped, "the cache owns the memory of a batch that is read");
   const end = endOfEventAt(batch.bytes, at);
   event.read(batch, at + LENGTH_BYTES, end);
   return end;

@@ -487,7 +487,8 @@ test("a scan with too little memory for its keys and results still finds exactly
     });
     await Promise.all(appends);
     await ledger.caughtUp();
-    const caches = { disk: new BatchCache(MIB), archive: new BatchCache(MIB) };
+    const { buffers } = virtualHost(office);
+    const caches = { disk: new BatchCache(MIB, buffers), archive: new BatchCache(MIB, buffers) };
     const source = { ledger, partition: 0, batches: new TopicBatches(topic, { caches, loads: new Map() }) };
     const memory = { maxBytes: 0, bytes: 0 };
     const scan = new OutdatedValues(source, { memory, share: office.events.shares.own, seed: 1 });
@@ -500,4 +501,26 @@ test("a scan with too little memory for its keys and results still finds exactly
     expect(found).toEqual(expected);
     expect(memory.bytes).toBeLessThan(32_768);
     await ledgers.close();
+  }));
+
+test("reused buffers change no record, while one consumer stalls and others push its batches out of the cache", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: ["sales"] });
+    office.events.shares.configure("readAhead", { total: 8 * MIB, perUser: 8 * MIB });
+    const values = Array.from({ length: 3_000 }, (_, n) => "".padEnd(4_000, `sale-${n}.`));
+    await office.appendAll("sales", values);
+    const stalled = await Consumer.at(office);
+    stalled.client.stream.pause();
+    const late = stalled.read();
+    const starts = [0, 1_000, 2_000];
+    const reads = await Promise.all(starts.map((from) => stalled.other().read(from)));
+    stalled.client.stream.resume();
+    for (const [index, read] of [...reads, await late].entries())
+      expect(read.values.join() === values.slice(starts[index]).join()).toBe(true);
+
+    const free = () => stalled.port.broker.sizes().kafkaFreeBufferBytes;
+    expect(free()).toBeGreaterThan(0);
+    expect(office.events.shares.own.takenOf("memory")).toBeGreaterThanOrEqual(free());
+    await mesh.sleep(3_000);
+    expect(free()).toBe(0);
   }));

@@ -163,7 +163,7 @@ export class PartitionFetch {
       const epoch = ledger.epochAt(partition, events.offset);
       cursor.begin(host.clock.wallMs());
       const range = { epoch: epoch.epoch, end: Math.min(end, epoch.end) };
-      const { batch, endedBy } = encodeBatch(cursor, range, roomBytes, round.bytes === 0);
+      const { batch, endedBy } = encodeBatch(cursor, range, roomBytes, round.bytes === 0, round);
       if (batch !== undefined) {
         this.#batches.push(batch);
         this.bytes += batch.length;

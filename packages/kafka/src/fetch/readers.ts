@@ -113,14 +113,14 @@ export class Readers {
   readonly #stopSweeps: () => void;
 
   constructor(host: BrokerHost) {
-    const { clock, random } = host;
+    const { clock, random, buffers } = host;
     const { shares } = host.events;
     this.#host = host;
     // The pool for reads follows the machine's memory, and has between 32 and 256 MiB.
     const { total } = shares.pool("readAhead").limits;
     const caches = {
-      disk: new BatchCache(Math.min(MAX_DISK_CACHE_BYTES, total / 2)),
-      archive: new BatchCache(total / 2),
+      disk: new BatchCache(Math.min(MAX_DISK_CACHE_BYTES, total / 2), buffers),
+      archive: new BatchCache(total / 2, buffers),
     };
     this.#stores = { caches, loads: new Map() };
     this.#context = { memory: { maxBytes: total / 4, bytes: 0 }, share: shares.own, seed: random.next() * 2 ** 32 };
@@ -191,6 +191,7 @@ export class Readers {
       kafkaFetchedTopics: this.#readers.size,
       kafkaFetchLoads: loads.size,
       kafkaFetchCacheBytes: caches.disk.bytes,
+      kafkaFreeBufferBytes: this.#host.buffers.freeBytes,
       kafkaArchiveCacheBytes: caches.archive.bytes,
       kafkaCompactedKeyBytes: this.#context.memory.bytes,
     };
@@ -198,6 +199,7 @@ export class Readers {
 
   async close(): Promise<void> {
     this.#stopSweeps();
+    this.#host.buffers.close();
     for (const ledger of [...this.#readers.keys()]) this.#drop(ledger);
     await allSettled([...this.#closing]);
   }

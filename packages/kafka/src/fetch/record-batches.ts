@@ -1,7 +1,8 @@
 /**
- * Encodes the records of a cursor as uncompressed batches of Kafka. Each batch is built in a shared buffer. A batch that
- * nearly fills the buffer takes it along, and a smaller one is copied, so an answer holds little more than its size.
+ * Encodes the records of a cursor as uncompressed batches of Kafka. Each batch is built in a buffer of the pool. A batch
+ * that nearly fills the buffer keeps it, and a smaller one is copied, so an answer holds little more than its size.
  */
+import type { BrokerHost, Call } from "../call.js";
 import type { EpochEnd } from "../ledger/ledger.js";
 import { maxRecordBytes, writeRecord } from "../records/event-to-record.js";
 import { AT, FORMAT } from "../wire/batch.js";
@@ -13,8 +14,6 @@ import type { RecordCursor } from "./record-cursor.js";
 /** A batch ends at this size, so that it stays in the processor's cache until its checksum is computed. */
 export const BATCH_BYTES: number = 256 * 1024;
 const MAX_OFFSET_DELTA = 2 ** 31 - 1;
-
-let workspace: Buffer | undefined;
 
 export interface Encoded {
   /** Undefined if the cursor has found no record that fits. */
@@ -32,6 +31,7 @@ export function encodeBatch(
   { epoch, end }: EpochEnd,
   roomBytes: number,
   mayExceed: boolean,
+  { host: { buffers }, call }: { readonly host: BrokerHost; readonly call: Call },
 ): Encoded {
   const { events } = cursor;
   if (!cursor.next(end)) return { batch: undefined, endedBy: "cursor" };
@@ -39,8 +39,7 @@ export function encodeBatch(
   const { timeMs: baseMs } = event;
   const batchEnd = Math.min(end, baseOffset + MAX_OFFSET_DELTA);
   const firstBytes = AT.records + maxRecordBytes(event, cursor.value);
-  workspace ??= Buffer.allocUnsafeSlow(BATCH_BYTES);
-  const out = firstBytes > BATCH_BYTES ? Buffer.allocUnsafeSlow(firstBytes) : workspace;
+  const out = firstBytes > BATCH_BYTES ? Buffer.allocUnsafeSlow(firstBytes) : buffers.take(BATCH_BYTES, call.share);
   let at: number = AT.records;
   let count = 0;
   let maxMs = baseMs;
@@ -61,12 +60,12 @@ export function encodeBatch(
     endedBy = "cursor";
     break;
   }
-  if (count === 0) return { batch: undefined, endedBy };
   const batch = out.subarray(0, at);
   writeHead(batch, { baseOffset, nextOffset: events.offset, epoch, count, baseMs, maxMs });
-  if (at < 0.875 * out.length) return { batch: Buffer.from(batch), endedBy };
-  if (out === workspace) workspace = undefined;
-  return { batch, endedBy };
+  if (count > 0 && at >= 0.875 * out.length) return { batch, endedBy };
+  const copy = count === 0 ? undefined : Buffer.from(batch);
+  buffers.release(out.buffer, call.share);
+  return { batch: copy, endedBy };
 }
 
 /**

@@ -83,10 +83,11 @@ export class RecordCursor {
       if (state === "gone") return undefined;
       const cached = events.batchOf({ writer, incarnation, n: part }, state);
       if (cached === undefined) return false;
-      readEventAt(cached.batch, startOfEvent(cached, part));
+      readEventAt(cached, startOfEvent(cached, part));
       if (part === n) break;
       if (!event.isPart) return undefined;
-      this.#parts.push(event.bytes.subarray(event.valueAt, event.valueEnd));
+      // The part is copied, because the cache may reuse its memory while the cursor waits for the next part.
+      this.#parts.push(Buffer.from(event.bytes.subarray(event.valueAt, event.valueEnd)));
     }
     this.value = Buffer.concat(this.#parts.splice(0));
     return true;

@@ -85,14 +85,20 @@ export class TopicBatches {
     let leftBytes = isDisk ? LOAD_BYTES : cached.cache.maxBytes * 0.75;
     let isFound = false;
     signal.throwIfAborted();
-    const read = isDisk ? stored.fromDisk(id, { share, signal }) : stored.fromArchive(id, { share, signal });
+    // The load owns the buffers that it has filled until the read has ended, because the log may still look at them.
+    const { buffers } = cached.cache;
+    const filled = new Set<ArrayBufferLike>();
+    const newChunk = (bytes: number) => buffers.take(bytes, filled);
+    const read = isDisk ? stored.fromDisk(id, { share, signal, newChunk }) : stored.fromArchive(id, { share, signal });
     for await (const batches of read) {
       if (signal.aborted) break;
+      if (isDisk) for (const batch of batches) filled.add(batch.bytes.buffer);
       const bytes = cached.add(batches);
       isFound ||= batches.some((batch) => isInBatch(id, batch));
       if (isFound) leftBytes -= bytes;
       if (leftBytes <= 0 || (isDisk && bytes === 0)) break;
     }
+    for (const memory of filled) buffers.release(memory, filled);
     return isFound;
   }
 

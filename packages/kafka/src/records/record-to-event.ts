@@ -23,6 +23,9 @@ import { isEventKey, isLongKey, standInSize, writeHashedKey, writeHexKey } from 
  */
 const MAX_OVERHEAD_BYTES = MARKER_BYTES + 2 + 9 + 40;
 
+/** In the bundle, V8 would otherwise compute this power for each record. */
+const TIME_LIMIT = 2 ** (8 * TIME_BYTES);
+
 /** Says how the records of a batch are stored. */
 export interface Placement extends BatchProducer {
   /** The number of records in the batch. */
@@ -101,7 +104,7 @@ export class RecordEncoder {
     const labelAt = from + 2;
     let flags = keyLength < 0 && reader.valueLength < 0 ? FLAG.isNull : 0;
     let at = labelAt + 1;
-    if (time >= 0 && time < 2 ** (8 * TIME_BYTES)) at = writeFixed(time, TIME_BYTES, to, at);
+    if (time >= 0 && time < TIME_LIMIT) at = writeFixed(time, TIME_BYTES, to, at);
     else {
       flags |= FLAG.hasOddTime;
       to.writeDoubleBE(time, at);

@@ -127,7 +127,8 @@ export function streamPair(isAlive = () => true): [Duplex, Duplex] {
       write: (chunk: Buffer, _, done) =>
         queueMicrotask(() => {
           blocked[own] = done;
-          if (isAlive() && ends[1 - own]!.push(chunk) && blocked[own] === done) {
+          // A socket copies the bytes too, so the writer may reuse its buffer after `done`.
+          if (isAlive() && ends[1 - own]!.push(Buffer.from(chunk)) && blocked[own] === done) {
             blocked[own] = undefined;
             done();
           }

@@ -20,6 +20,8 @@ export interface Pacing {
   /** If true, a read with a share loads only small chunks. A read that waits for days then holds little memory. */
   readonly isFrugal?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
+  /** Supplies the memory for each chunk of the full size. The log does not use that memory after the read has ended. */
+  readonly newChunk?: ((bytes: number) => Buffer) | undefined;
 }
 
 /**
@@ -60,7 +62,7 @@ export class ReadPace implements ChunkPace {
 
   bufferFor(bytes: number): Buffer | undefined {
     if (this.#buffer !== undefined && this.#buffer.length < bytes) this.#buffer = Buffer.allocUnsafeSlow(bytes);
-    return this.#buffer;
+    return this.#buffer ?? (bytes === CHUNK_BYTES ? this.#pacing.newChunk?.(bytes) : undefined);
   }
 
   /**

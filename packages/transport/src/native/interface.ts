@@ -9,6 +9,8 @@ export interface NativeModule extends Partial<NativeKeys> {
   readonly Native: new (wake: () => void, buffer: Uint8Array) => Native;
   /** Returns freed memory to the operating system. Earlier builds lack this function. */
   readonly trimMemory?: () => void;
+  /** Computes the checksum of Kafka's record batches. Earlier builds lack this function. */
+  readonly crc32c?: (bytes: Uint8Array) => number;
 }
 
 /** The native library's classes for Ed25519 keys. Older builds of the library lack these classes. */

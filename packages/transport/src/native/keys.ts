@@ -1,4 +1,5 @@
-import type { NativeKeys } from "./interface.js";
+/** Finds the native library's functions for signatures and checksums, which need no endpoint. */
+import type { NativeKeys, NativeModule } from "./interface.js";
 import { bindingSetting, findNativeModule } from "./load.js";
 
 /**
@@ -6,9 +7,14 @@ import { bindingSetting, findNativeModule } from "./load.js";
  * undefined if the library is not in use.
  */
 export function findNativeKeys(): NativeKeys | undefined {
+  const { SigningKey, VerifyingKey } = moduleInUse() ?? {};
+  return SigningKey && VerifyingKey && { SigningKey, VerifyingKey };
+}
+
+export const findNativeCrc32c = (): NativeModule["crc32c"] => moduleInUse()?.crc32c;
+
+function moduleInUse(): NativeModule | undefined {
   if (bindingSetting()?.name === "npm") return undefined;
   const found = findNativeModule();
-  if (!("module" in found)) return undefined;
-  const { SigningKey, VerifyingKey } = found.module;
-  return SigningKey && VerifyingKey && { SigningKey, VerifyingKey };
+  return "module" in found ? found.module : undefined;
 }
