@@ -177,9 +177,11 @@ export class KeeperStreams<T> {
       if (last !== undefined && live) yield* this.#disk.appendedSince(reading);
       for (let batches = await chunks.next(); batches !== undefined; batches = await chunks.next()) {
         const admitted = await this.#options.prove(keeper, batches);
-        if (admitted.length < batches.length) reading.unproven?.add(this.#replicator.nameOf(keeper), batches, admitted);
-        if (live && !signal.aborted && admitted.length < batches.length)
-          search ??= new PassSearch(this.#options, (found) => chunks.fail(found));
+        if (admitted.length < batches.length) {
+          reading.beforeDropping?.(batches, admitted);
+          reading.unproven?.add(this.#replicator.nameOf(keeper), batches, admitted);
+          if (live && !signal.aborted) search ??= new PassSearch(this.#options, (found) => chunks.fail(found));
+        }
         search?.check(batches, admitted);
         for (const proven of portionsOf(admitted)) {
           learnIncarnations(position, seen, proven);

@@ -61,6 +61,8 @@ export interface Reading extends Pacing {
   readonly losses?: ReadLosses | undefined;
   /** If true, a read of only the local disk waits for the repair of lost events, as every other read does. */
   readonly awaitsRepair?: boolean | undefined;
+  /** Called before a stream drops the batches that are not `proven`. It can throw to end the stream instead. */
+  readonly beforeDropping?: ((batches: readonly Batch[], proven: readonly Batch[]) => void) | undefined;
   /** If true, a node that keeps the topic against a rule reads as a keeper does: it pulls, and reads its own log. */
   readonly viaDisk?: boolean | undefined;
   /** If true, a keeper's stream fails with `KeeperHasDeleted` if that keeper has deleted events that the reader lacks. */

@@ -22,6 +22,7 @@
 import type { MeshError } from "@meshwork/base";
 import { backOffMs } from "@meshwork/base";
 import { Incarnations, type Log, Position } from "@meshwork/log";
+import { BadSignatures } from "./bad-signatures.js";
 import { DiskReader } from "./disk-reader.js";
 import { archiveErrorIn } from "./keeper-archive.js";
 import { KeeperStreams } from "./keeper-streams.js";
@@ -177,6 +178,7 @@ export class TopicReader<T> {
     const refusing = new Set<string>();
     let rest = reading;
     let failures = 0;
+    let badSignatures: BadSignatures | undefined;
     while (!signal.aborted) {
       const ended = this.#options.refusal?.();
       if (ended !== undefined) throw ended;
@@ -204,10 +206,17 @@ export class TopicReader<T> {
       }
       not.add(keeper);
       const hasOtherKeepers = this.#replicator.keepers.some(({ id }) => !not.has(id));
+      const beforeDropping: Reading["beforeDropping"] = (batches, proven) => {
+        badSignatures ??= new BadSignatures(this.#replicator);
+        const reason = badSignatures.reasonToLeave(keeper, batches, proven);
+        if (reason === undefined) return;
+        not.add(keeper);
+        throw reason;
+      };
       try {
         for await (const events of this.#streams.read(
           keeper,
-          { ...rest, hasOtherKeepers },
+          { ...rest, hasOtherKeepers, beforeDropping },
           () => (rest = afterAnswer(reading)),
         )) {
           not.clear();

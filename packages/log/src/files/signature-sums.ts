@@ -6,7 +6,7 @@
  * a crash are computed again from the batches on disk.
  *
  * Files written by earlier versions have no checksums. In those files, the log does not notice a damaged signature.
- * Readers then receive a batch with an invalid signature, and skip its events.
+ * Readers then receive a batch with an invalid signature, and try another keeper.
  */
 import { type Batch, HEAD_BYTES } from "../batches/batch.js";
 import { type Disk, ignoreMissing, withFile } from "../disk/disk.js";
