@@ -107,8 +107,9 @@ export const DISK_ROWS = {
     code: "MESH_E_UNPROVEN_EVENTS",
     alert: "M022",
     meaning: "A keeper has lost the pass of a writer, so readers cannot verify that writer's events at this keeper.",
-    advice: "Start the writer or another keeper of the topic, or restore the file from a backup.",
-    ends: "the keeper has the pass again",
+    advice:
+      "Start the writer or another keeper of the topic, or restore the file from a backup and restart the node. To go on without the events, revoke their writer with `mesh revoke`.",
+    ends: "the keeper has the pass again, the writer is revoked, or its events are deleted",
     describe: topicError,
   },
   repaired: {

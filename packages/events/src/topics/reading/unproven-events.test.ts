@@ -3,7 +3,7 @@
  * verify, and that a live read gets those events when their proof returns.
  */
 import { expect, test } from "vitest";
-import { backUp, listEachOther, restore, textsOf } from "../../testing/topic-helpers.js";
+import { backUp, folderOfTopic, listEachOther, restore, textsOf } from "../../testing/topic-helpers.js";
 import { VirtualMesh } from "../../testing/virtual-mesh.js";
 import type { VirtualNode } from "../../testing/virtual-node.js";
 
@@ -136,3 +136,43 @@ test("a live read delivers the other writers meanwhile, and a returning writer's
     await mesh.sleep(1_000);
     expect(got).toEqual(["2", "3", "1", "4"]);
   }));
+
+test("revoking a writer ends the problem of its lost pass", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = await loseThePass(mesh);
+    const kinds = () => office.host.problems.list().map(({ kind }) => kind);
+    await mesh.sleep(30_000);
+    expect(kinds()).toContain("missing-passes");
+    mesh.revoke("till", "office");
+    await mesh.sleep(30_000);
+    expect(kinds()).not.toContain("missing-passes");
+  }));
+
+test.each([
+  { damaged: ["office"], hasSums: true, expected: ["1", "2", "3"] },
+  { damaged: ["branch"], hasSums: true, expected: ["1", "2", "3"] },
+  { damaged: ["office"], hasSums: false, expected: ["1", "2", "3"] },
+  { damaged: ["branch"], hasSums: false, expected: ["1", "2", "3"] },
+  { damaged: ["office", "branch"], hasSums: false, expected: ["2", "3"] },
+])("a live read gets $expected if a signature is damaged at $damaged (checksums: $hasSums)", (row) =>
+  VirtualMesh.test(async (mesh) => {
+    const keepers = ["office", "branch"].map((name) => mesh.start(name, { keep, fileBytes: 1_024 }));
+    const [till, kiosk] = [mesh.start("till"), mesh.start("kiosk")];
+    await till.append("sales", 1, { copies: 2 });
+    for (const n of [2, 3]) await kiosk.append("sales", n, { copies: 2, headers: { note: "x".repeat(1_000) } });
+    for (const node of [till, kiosk, ...keepers]) await node.close();
+    for (const name of row.damaged) {
+      const disk = mesh.machine(name).drive.diskAt(folderOfTopic("sales"));
+      // The checksums begin with the offset of the first batch, whose bytes 8 to 71 are its signature.
+      disk.damage("0000000001.log", Buffer.from(disk.bytesOf("0000000001.sums")).readUInt32BE() + 20);
+      if (!row.hasSums) await disk.remove("0000000001.sums");
+    }
+    await listEachOther(mesh, mesh.start("office"), mesh.start("branch"));
+    const nodes = [mesh.start("page"), mesh.start("truck", { leaf: {} })];
+    const got = nodes.map((): string[] => []);
+    await mesh.sleep(3_000);
+    for (const [at, node] of nodes.entries()) reads({})(node, got[at]!);
+    await mesh.sleep(30_000);
+    expect(got.map((texts) => texts.sort())).toEqual([row.expected, row.expected]);
+  }),
+);

@@ -47,8 +47,13 @@ export class PassCheck {
     this.#onRepaired = onRepaired;
   }
 
+  /** Counts the lost passes that make reads fail. A read needs none for a revoked writer, or for deleted events. */
   countLacking(replica: Replica): number {
-    return this.#checked.get(replica)?.lacking.filter((id) => this.#topics.passes.lacks(replica.key, id)).length ?? 0;
+    const { key, log } = replica;
+    const { passes, realms } = this.#topics;
+    const isNeeded = (id: string): boolean =>
+      !realms.admissionOf(realmOf(key))?.isRevoked(id) && log.readable.onlyWriter(writerOf(id)).count > 0;
+    return this.#checked.get(replica)?.lacking.filter((id) => passes.lacks(key, id) && isNeeded(id)).length ?? 0;
   }
 
   /** Whether the replica was never checked, or lacks passes that a keeper which has not been asked may have. */
@@ -118,10 +123,11 @@ export class PassCheck {
       await passes.sync(key, wanted);
       this.#reportRepair(key);
     }
-    if (left.length === 0) return;
+    if (this.countLacking(replica) === 0) return;
     const writers = left.length === 1 ? `the writer ${left[0]}` : `${left.length} writers`;
     const why = `${passes.pathOf(key)} lacks the pass of ${writers}, so readers of ${key} cannot verify their events`;
-    const hint = "Start another keeper of the topic or the writer, or restore the file from a backup.";
+    const hint =
+      "Start another keeper of the topic or the writer, or restore the file from a backup and restart the node.";
     const error = new MeshError("MESH_E_UNPROVEN_EVENTS", why, { hint });
     host.report({ kind: "missing-passes", topic: key, error }, () => replica.isOpen && this.countLacking(replica) > 0);
   }
