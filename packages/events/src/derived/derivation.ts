@@ -39,6 +39,8 @@ export interface DerivationOptions {
 
 /** A stalled derivation fails again within this time after its pause. */
 const ATTEMPT_MS = 60_000;
+/** Failures of the callback that are at most this far apart count as one problem. */
+const SAME_STALL_MS = 10_000;
 /**
  * After this many bytes of source events and results, the node writes a settling event, which lists all processed
  * source events. A node that takes over the derivation must read the last settling event and all results after it, so
@@ -106,12 +108,14 @@ export class Derivation {
 
   #run(): Promise<void> {
     const { topics, groups, from, to } = this.#options;
+    const onFailed = (error: unknown, pauseMs: number = PAUSES.maxMs): void =>
+      this.#reportStall(undefined, error, whileRepeated(topics.host.clock, pauseMs + ATTEMPT_MS));
     return withFencedWriter(
       {
         ...{ topics, groups, from, to, stopped: this.#stop.signal, pauses: PAUSES },
         onAsked: () => this.#resolveReady(),
-        onFailed: (error) => this.#reportStall(undefined, error),
-        onLongPause: (error, pauseMs) => this.#reportStall(undefined, error, pauseMs),
+        onFailed,
+        onLongPause: onFailed,
       },
       (writer) => this.#write(writer),
     );
@@ -185,14 +189,19 @@ export class Derivation {
    * it is retried until the signal aborts, so that no event is skipped.
    */
   async #resultOf(event: ReadEvent, progress: Progress, signal: AbortSignal): Promise<Uint8Array | undefined> {
+    const { clock } = this.#options.topics.host;
+    let isOwed = true;
     for (let retries = 0; ; retries++) {
       signal.throwIfAborted();
       try {
-        return await this.#make(event, progress, signal);
+        const result = await this.#make(event, progress, signal);
+        isOwed = false;
+        return result;
       } catch (error) {
         signal.throwIfAborted();
-        this.#reportStall(event.id, error);
-        await sleep(this.#options.topics.host.clock, backOffMs(PAUSES.firstMs, PAUSES.maxMs, retries), signal);
+        const isRecent = whileRepeated(clock, SAME_STALL_MS);
+        this.#reportStall(event.id, error, () => (isOwed && !signal.aborted) || isRecent());
+        await sleep(clock, backOffMs(PAUSES.firstMs, PAUSES.maxMs, retries), signal);
       }
     }
   }
@@ -274,10 +283,9 @@ export class Derivation {
     }
   }
 
-  #reportStall(eventId: string | undefined, error: unknown, pauseMs: number = PAUSES.maxMs): void {
+  #reportStall(eventId: string | undefined, error: unknown, isStalled: () => boolean): void {
     const { topics, from, to } = this.#options;
-    const isRecent = whileRepeated(topics.host.clock, pauseMs + ATTEMPT_MS);
-    const lasts = () => isRecent() && !this.isClosing;
+    const lasts = () => isStalled() && !this.isClosing;
     topics.host.report({ kind: "derive-stalled", topic: to.key, source: from.key, eventId, error }, lasts);
   }
 }

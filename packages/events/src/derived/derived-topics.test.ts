@@ -288,3 +288,23 @@ test("a derived table has the values of its source, also strings, null, and chan
     expect(prices.size).toBe(4);
     expect([...copies]).toEqual([...prices]);
   }));
+
+test("a derivation counts as stalled while its retry hangs, and no longer once the event has a result", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: ["*"] });
+    const kinds = () => office.host.problems.list().map(({ kind }) => kind);
+    let calls = 0;
+    await office.derive({ from: "sales", to: "sums" }, async (event) => {
+      if (calls++ % 2 === 0) throw new Error("no rate");
+      await mesh.sleep(Number(event.text()));
+      return 1;
+    });
+    await office.append("sales", 1);
+    await mesh.sleep(20_000);
+    expect([calls, kinds()]).toEqual([2, []]);
+    await office.append("sales", 150_000);
+    await mesh.sleep(140_000);
+    expect(kinds()).toEqual(["derive-stalled"]);
+    await mesh.sleep(20_000);
+    expect(kinds()).toEqual([]);
+  }));

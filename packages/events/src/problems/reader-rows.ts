@@ -101,7 +101,7 @@ export const READER_ROWS = {
     meaning:
       "A derived topic does not grow, because the program's function fails or its results cannot be stored. No event is skipped.",
     advice: "Repair the function, or the cause that the message names.",
-    ends: "the derivation has not failed for 90 s, or is closed",
+    ends: "the function has returned the result that it owed, or the derivation is closed. Any other failure counts for 90 s",
     describe: ({ topic, source, eventId, error }: OfDerived<{ eventId: string | undefined; error: unknown }>, node) => {
       const what =
         eventId === undefined ? "does not grow now" : `waits for the result of event ${eventId} of ${source}`;
