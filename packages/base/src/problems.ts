@@ -122,6 +122,10 @@ export class Problems {
     return () => void this.#parts.delete(part);
   }
 
+  sizeOf(kind: ProblemKind): number {
+    return this.#kinds.get(kind.name)?.open.size ?? 0;
+  }
+
   /** Begins a problem, or updates its message. A string as `error` gets the code of the kind. */
   raise(kind: ProblemKind, subject: string, error: MeshError | string, options: RaiseOptions = {}): void {
     const nowMs = this.#clock.nowMs();

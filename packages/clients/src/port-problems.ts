@@ -27,6 +27,10 @@ export class PortProblems<Own extends string> {
     this.ofNode.raise(kind, subject, kind.channel ? message : `${this.#label}: ${message}`, { thrown, ...options });
   }
 
+  sizeOf(name: Own | Shared): number {
+    return this.ofNode.sizeOf(this.#kinds[name]);
+  }
+
   clear(name: Own | Shared, subject: string): void {
     this.ofNode.clear(this.#kinds[name], subject);
   }

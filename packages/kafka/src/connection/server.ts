@@ -61,6 +61,7 @@ export class Server {
   sizes(): Record<string, number> {
     return {
       kafkaClients: this.#connections.size,
+      kafkaRefusals: this.#host.problems.sizeOf("kafka-client-refused"),
       kafkaTopicUsers: this.#options.topicUsers.size,
     };
   }

@@ -60,9 +60,10 @@ export class Server {
   }
 
   sizes(): Record<string, number> {
-    const { logins } = this.#options;
+    const { logins, broker } = this.#options;
+    const mqttRefusals = broker.problems.sizeOf("client-refused");
     const mqttClients = this.#byClient.size;
-    return { mqttClients, mqttClientsLeft: this.#left.size, mqttPasswords: logins.size };
+    return { mqttClients, mqttClientsLeft: this.#left.size, mqttPasswords: logins.size, mqttRefusals };
   }
 
   /** The statistics about MQTT clients that the console shows. */
