@@ -65,7 +65,7 @@ export async function checkDirectory(
 }
 
 function linesOf({ topic, damage, repaired, damagedRecords, missing, withoutPass }: Row): string[] {
-  const outcome = missing > 0 ? "" : ", whose events are repaired, deleted or given up";
+  const outcome = missing > 0 ? "" : ", whose events are intact, repaired, deleted or given up";
   return [
     ...damage.map(({ file, at, bytes }) => `${topic}/${file}: ${bytes} damaged bytes at ${at}`),
     ...repaired.map((file) => `${topic}/${file} has damaged bytes${outcome}`),
