@@ -63,6 +63,17 @@ test.each<[string, (disk: SimulatedDisk, name: string) => Promise<void>]>([
   },
 );
 
+test.each(["closes", "begins a file"])("a log restores its deleted last file before it %s", async (step) => {
+  const disk = newDisk();
+  const log = await openLog(disk);
+  await log.append(Buffer.from("before"));
+  for (const name of await logsOn(disk)) await disk.remove(name);
+  await log.append(Buffer.from("after"));
+  if (step === "begins a file") await log.retention.beginFile();
+  await log.close();
+  expect(await textsOf(await openLog(disk))).toEqual(["before", "after"]);
+});
+
 test("events survive if somebody deletes the files of an open log: the last file is written again, the others count as missing", async () => {
   const { till, office, disk, all } = await writerAndKeeper(20);
   for (const name of await disk.list()) await disk.remove(name);

@@ -290,6 +290,8 @@ export class LogFiles {
 
   /** Flushes the checksums of the last file and closes it. Nothing more is written to that file. */
   async #finish(): Promise<void> {
+    // If somebody has deleted the file, closing its handle destroys its events. A later check reports a failed rescue.
+    if (this.#current !== undefined) await this.#restoreCurrent().catch(() => {});
     const current = this.#current;
     this.#current = undefined;
     await this.#sums?.flush();
@@ -514,16 +516,8 @@ export class LogFiles {
   async #checkMissing(): Promise<void> {
     this.#checkedAtMs = this.#options.clock.nowMs();
     const { disk } = this.#options;
-    const names = new Set(await disk.list());
+    const names = await this.#restoreCurrent();
     const gone = this.#files.filter(({ name }) => !names.has(name));
-    const last = this.#files.at(-1);
-    if (this.#current !== undefined && last !== undefined && gone.at(-1) === last) {
-      gone.pop();
-      const again = await disk.create(last.name, await this.#current.read(0, last.size));
-      await this.#zeros.leave();
-      await this.#current.close();
-      this.#current = again;
-    }
     this.#files = this.#files.filter((file) => !gone.includes(file));
     const [oldest] = this.#files;
     if (oldest !== undefined && gone.length === 0)
@@ -534,6 +528,19 @@ export class LogFiles {
       void this.indexes.remove(name);
       this.report({ file: name, at: 0, bytes: size });
     }
+  }
+
+  /** Recreates the file that is being written, if it is gone. Resolves with the names of the files on the disk. */
+  async #restoreCurrent(): Promise<Set<string>> {
+    const { disk } = this.#options;
+    const names = new Set(await disk.list());
+    const last = this.#files.at(-1);
+    if (this.#current === undefined || last === undefined || names.has(last.name)) return names;
+    const again = await disk.create(last.name, await this.#current.read(0, last.size));
+    await this.#zeros.leave();
+    await this.#current.close();
+    this.#current = again;
+    return names.add(last.name);
   }
 
   /** Reads all files, marks destroyed events as missing, and resolves with the damage found. */
