@@ -58,3 +58,28 @@ test("after a failed write, the figures from before it never come back", async (
   await vi.waitFor(() => expect(readdirSync(directory)).toEqual([]));
   rmSync(directory, { recursive: true });
 });
+
+test.each(["full", "broken"])("the first reading after the repair of a %s disk shows its space", async (fault) => {
+  const directory = mkdtempSync(join(tmpdir(), "meshwork-disk-"));
+  const space = vi.spyOn(NodeFolder.prototype, "space");
+  space.mockResolvedValue({ freeBytes: fault === "full" ? 0 : 9e9, sizeBytes: 1e10 });
+  vi.useFakeTimers();
+  const timers = vi.spyOn(globalThis, "setTimeout");
+  onTestFinished(() => {
+    vi.restoreAllMocks();
+    vi.useRealTimers();
+    rmSync(directory, { recursive: true });
+  });
+  const looks = vi.spyOn(DiskWatch.prototype, "look");
+  const disk = new DiskWatch(directory);
+  await looks.mock.results[0]!.value;
+  if (fault === "broken") disk.failed();
+  space.mockResolvedValue({ freeBytes: 9e9, sizeBytes: 1e10 });
+  // The test calls the timer's function itself, so that it can await the work on the real disk.
+  vi.clearAllTimers();
+  await timers.mock.lastCall?.[0]();
+  expect([disk.read()?.freeBytes, vi.getTimerCount()]).toEqual([9e9, 0]);
+  disk.failed();
+  disk.stop();
+  expect(vi.getTimerCount()).toBe(0);
+});

@@ -1,9 +1,10 @@
 /**
  * Measures the free space on the disk that holds the node's data directory. `read` returns cached figures, because a
- * network disk may answer slowly. It refreshes them in the background once they are 30 s old.
+ * network disk may answer slowly. It refreshes them in the background once they are 30 s old. A disk that takes
+ * no data is also measured while nobody reads, so that the first reader after a repair gets no false alarm.
  *
  * Writes can fail despite free space, for example because of a quota or a broken disk. After a failed write, the free
- * space is therefore reported as 0 until a test write succeeds. `NodeStatsSource` owns this object.
+ * space is therefore reported as 0 until a test write succeeds. `NodeStatsSource` owns this object, and calls `stop`.
  */
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -12,6 +13,7 @@ import type { DiskFigures } from "../api/types.js";
 import { hasReadOnlyDisk } from "./read-only-disk.js";
 
 const LOOK_MS = 30_000;
+const FULL_LOOK_MS = 5_000;
 const TRIAL_MS = 2_000;
 const TRIAL_BYTES = 64 * 1024;
 
@@ -21,6 +23,8 @@ export class DiskWatch {
   #lookedAtMs = Number.NEGATIVE_INFINITY;
   #triedAtMs = Number.NEGATIVE_INFINITY;
   #hasFailed = false;
+  #timer: NodeJS.Timeout | undefined;
+  #isStopped = false;
 
   constructor(directory: string) {
     this.#directory = directory;
@@ -30,6 +34,21 @@ export class DiskWatch {
   /** Records that a write to the disk has failed. */
   failed(): void {
     this.#hasFailed = true;
+    this.#watchWhileFull();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    clearTimeout(this.#timer);
+  }
+
+  #watchWhileFull(): void {
+    if (this.#isStopped || !(this.#hasFailed || this.#figures?.freeBytes === 0)) return;
+    this.#timer ??= setTimeout(async () => {
+      await (this.#hasFailed ? this.#try() : this.look());
+      this.#timer = undefined;
+      this.#watchWhileFull();
+    }, FULL_LOOK_MS).unref();
   }
 
   read(): DiskFigures | undefined {
@@ -50,6 +69,7 @@ export class DiskWatch {
     const isReadOnly = await hasReadOnlyDisk(this.#directory);
     const figures = space && { freeBytes: space.freeBytes, sizeBytes: space.sizeBytes };
     this.#figures = figures && isReadOnly ? { ...figures, freeBytes: 0, isReadOnly } : figures;
+    this.#watchWhileFull();
     return this.#figures;
   }
 

@@ -89,6 +89,7 @@ export class NodeStatsSource {
   }
 
   stop(): void {
+    this.#disk.stop();
     clearTimeout(this.#unwatched);
     this.#watchedDelay?.stop();
     this.#reportedDelay?.stop();
