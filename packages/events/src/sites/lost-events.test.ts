@@ -65,6 +65,16 @@ scenario("the check names the writer that is off and may have the events, and wa
   expect(await figuresOf(office)).toMatchObject({ damagedFiles: 0, events: 3 });
 });
 
+scenario("a keeper that hears of a loss from another keeper has a problem until it is accepted", async (mesh) => {
+  const { office } = await damagedShop(mesh);
+  const depot = mesh.start("depot", KEEPER);
+  const kindsAt = ({ host }: VirtualNode) => host.problems.list().map(({ kind }) => kind);
+  await mesh.sleep(40_000);
+  expect([office, depot].map(kindsAt)).toEqual([["damaged-file"], ["missing-events"]]);
+  await accept(office);
+  await eventually(mesh, async () => expect([office, depot].flatMap(kindsAt)).toEqual([]));
+});
+
 scenario("a loss stays certain and alerts after restarts, until it is accepted for later keepers too", async (mesh) => {
   let { office } = await damagedShop(mesh);
   await restore(mesh, "till", "sales", new Map());

@@ -113,6 +113,7 @@ export class Replica {
   /** The time since which the linked mesh has been replying that it does not offer the topic. */
   #refusedAtMs = Number.POSITIVE_INFINITY;
   #refusal: MeshError | undefined;
+  #hasUnreportedLoss = false;
 
   static async open(key: string, context: ReplicaContext): Promise<Replica> {
     const { host, kept, folders, onShort } = context;
@@ -224,6 +225,13 @@ export class Replica {
     guard.check(this.#hasAgeLimit);
     this.ruleDays.check();
     this.reportMissing();
+    log.integrity.onLosses(() => {
+      this.#hasUnreportedLoss = true;
+    });
+    // A keeper also learns of losses from other keepers. A damaged file has raised a problem of its own.
+    this.replicator.losses.watch(() => {
+      if (this.#hasUnreportedLoss && this.#unrepairedFiles === 0) this.reportMissing();
+    });
     // Apply retention now. The operator may have lowered a limit, and on a full disk no new event would arrive to
     // trigger retention.
     if (space.isShort || this.#retention?.isOverLimit) this.#retention?.apply();
@@ -409,6 +417,7 @@ export class Replica {
 
   /** Warns the operator if events are missing. */
   reportMissing(): void {
+    this.#hasUnreportedLoss = false;
     const count = this.missingEvents;
     if (count > 0)
       this.#context.host.report({ kind: "missing-events", topic: this.key, count }, () => this.#missesEvents);
@@ -432,8 +441,11 @@ export class Replica {
    * file is unknown, as after a restart, count as one file.
    */
   get damagedFiles(): number {
-    const files = [...this.#damaged.values()].filter((lost) => !this.log.seen.contains(lost));
-    return Math.max(files.length, Math.sign(this.missingEvents));
+    return Math.max(this.#unrepairedFiles, Math.sign(this.missingEvents));
+  }
+
+  get #unrepairedFiles(): number {
+    return [...this.#damaged.values()].filter((lost) => !this.log.seen.contains(lost)).length;
   }
 
   /** Whether the topic's keepers are in a linked mesh, and this node has not found any of them. */
