@@ -9,7 +9,7 @@ export const MQTT_PROBLEMS = problemKinds({
     warningName: "MeshworkWarning",
     meaning: "The MQTT hub cannot store its messages, its sessions or its retained messages.",
     advice: "Check the disk, its free space, and the rules for the hub's topics.",
-    ends: "the next such write succeeds",
+    ends: "the next such write succeeds, or `write-fails` ends for the topic of the messages",
   },
   "mqtt-cannot-read": {
     code: "MESH_E_DATA_DIR",

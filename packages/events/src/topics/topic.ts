@@ -39,6 +39,8 @@ export interface Topic {
   readonly name: string;
   /** Whether this node is a keeper of the topic. */
   readonly isKept: boolean;
+  /** True after the disk has refused a write of this topic, until the full disk has room again or a write succeeds. */
+  readonly isDiskFailing: boolean;
   /** What `classify` says of the topic under the current rules. */
   readonly kind: TopicKind;
   /**
@@ -191,6 +193,10 @@ export class TopicHandle implements Topic {
 
   get owner(): string | undefined {
     return this.#parts.rules.ownerOf(this.key);
+  }
+
+  get isDiskFailing(): boolean {
+    return this.#parts.replicas.ready(this.key)?.space.isFailing === true;
   }
 
   get isKept(): boolean {

@@ -222,7 +222,7 @@ export class MessageIntake {
   }
 
   #written(error: unknown): void {
-    const { dispatcher, problems, onRecovered } = this.#options;
+    const { topic, dispatcher, problems, onRecovered } = this.#options;
     invariant(this.#writing > 0, "the write of an MQTT message ends only once");
     const hasRecovered = error === undefined && this.#isFailing;
     if (hasRecovered) problems.clear("mqtt-cannot-store", "messages");
@@ -231,6 +231,8 @@ export class MessageIntake {
         "mqtt-cannot-store",
         "messages",
         `messages cannot be stored, so only QoS 0 reaches the clients of this hub: ${(error as Error).message}`,
+        // The next message may come hours after the disk has got room again.
+        { lasts: topic.isDiskFailing ? () => topic.isDiskFailing : undefined },
       );
     this.#isFailing = error !== undefined;
     if (hasRecovered) onRecovered();
