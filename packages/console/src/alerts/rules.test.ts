@@ -333,6 +333,15 @@ test.each<[AlertCode, string, Partial<TopicFacts>, Judgement]>([
   expect(judgementOf(code, "m.t.a1 sales", factsOf({ topics }))).toBe(expected);
 });
 
+test.each([
+  [1, "Events of sales are missing"],
+  [0, "Stored events of sales are damaged"],
+])("M022 with %i missing events says: %s", (missing, headline) => {
+  const topic = { node: "m.t.a1", mesh: "m", topic: "sales", ageMs: 0, waiting: 0, waitingMs: 0, ownShare: 0 };
+  const topics = [{ ...topic, lacks: 0, lateReaders: 0, damagedFiles: 1, readers: [], groups: [], missing }];
+  expect(judge(factsOf({ topics })).find(({ code }) => code === "M022")).toMatchObject({ headline });
+});
+
 test.each<[string, number, Judgement]>([
   ["takes events at once", 0, "good"],
   ["needs two minutes", 120_000, "between"],

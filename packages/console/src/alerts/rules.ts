@@ -99,7 +99,7 @@ function judgeTopic(facts: TopicFacts): Verdict[] {
       "M022",
       damagedFiles,
       damagedFiles > 0,
-      `Stored events of ${topic} are damaged`,
+      facts.missing ? `Events of ${topic} are missing` : `Stored events of ${topic} are damaged`,
       facts.missing
         ? `${facts.missing} event(s) of ${topic} are missing on this node`
         : `${damagedFiles} file(s) of ${topic} are damaged`,
