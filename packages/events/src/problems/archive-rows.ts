@@ -8,8 +8,9 @@ export const ARCHIVE_ROWS = {
     code: "MESH_E_ARCHIVE",
     alert: "M030",
     meaning: "A keeper cannot use the archive of a topic. It keeps new events on its disk, and tries again.",
-    advice: "Check the archive's address, its access key and the network.",
-    ends: "the bucket works again",
+    advice:
+      "For a bucket, check its address, its access key and the network. For a directory, check that its disk is mounted and writable.",
+    ends: "the archive works again",
     describe: topicError,
   },
   "expiry-fails": {
@@ -29,7 +30,8 @@ export const ARCHIVE_ROWS = {
     alert: "M030",
     meaning:
       "A keeper cannot copy the progress of a topic's groups and readers to the archive. It tries again every minute.",
-    advice: "Check the archive's address, its access key and the network.",
+    advice:
+      "For a bucket, check its address, its access key and the network. For a directory, check that its disk is mounted and writable.",
     ends: "the copy has succeeded",
     describe: topicError,
   },

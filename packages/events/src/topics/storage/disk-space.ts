@@ -61,7 +61,7 @@ export async function checkFloor(folder: MeasuredFolder, bytes: number): Promise
 
 export function reserveError(path: string, space: DiskSpace, bytes = 0): MeshError {
   const needed = bytes === 0 ? "" : ` of which ${mib(bytes)} are needed,`;
-  const why = `${mib(space.freeBytes)} are free in ${path},${needed} and a node leaves ${mib(reserveOf(space))}`;
+  const why = `${mib(space.freeBytes)} are free in ${path},${needed} and a node leaves ${mib(reserveOf(space))} of its disk for other programs`;
   return new MeshError("MESH_E_OVERLOADED", why);
 }
 
