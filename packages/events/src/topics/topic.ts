@@ -40,7 +40,7 @@ export interface Topic {
   /** Whether this node is a keeper of the topic. */
   readonly isKept: boolean;
   /** True after the disk has refused a write of this topic, until the full disk has room again or a write succeeds. */
-  readonly isDiskFailing: boolean;
+  isDiskFailing(): boolean;
   /** What `classify` says of the topic under the current rules. */
   readonly kind: TopicKind;
   /**
@@ -195,7 +195,7 @@ export class TopicHandle implements Topic {
     return this.#parts.rules.ownerOf(this.key);
   }
 
-  get isDiskFailing(): boolean {
+  isDiskFailing(): boolean {
     return this.#parts.replicas.ready(this.key)?.space.isFailing === true;
   }
 

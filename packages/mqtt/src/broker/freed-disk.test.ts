@@ -8,9 +8,10 @@ test("a hub's problem ends when its full disk has room again, although no furthe
   const { drive } = hubs.mesh.machine("hub");
   const subjects = () => hub.node.host.problems.list().map(({ subject }) => subject);
   const lamp = await hub.connect({ clientId: "lamp" });
-  await lamp.publish("lamp", "on");
+  lamp.publish("lamp", "on");
+  await hubs.mesh.sleep(5_000);
   drive.setFull(true);
-  await lamp.publish("lamp", "x".repeat(200_000));
+  lamp.publish("lamp", "x".repeat(200_000));
   await hubs.mesh.sleep(60_000);
   expect(subjects()).toContain("messages");
   drive.setFull(false);

@@ -232,7 +232,7 @@ export class MessageIntake {
         "messages",
         `messages cannot be stored, so only QoS 0 reaches the clients of this hub: ${(error as Error).message}`,
         // The next message may come hours after the disk has got room again.
-        { lasts: topic.isDiskFailing ? () => topic.isDiskFailing : undefined },
+        { lasts: topic.isDiskFailing() ? () => topic.isDiskFailing() : undefined },
       );
     this.#isFailing = error !== undefined;
     if (hasRecovered) onRecovered();

@@ -78,6 +78,7 @@ export class TestHub<Node extends { readonly id: string; readonly name: string }
         deleted: () => real.deleted(),
         missing: () => real.missing(),
         isKept: real.isKept,
+        isDiskFailing: () => real.isDiskFailing(),
         claim: (share) => real.claim(share),
         gate: () => real.gate(),
         gateOfRecords: () => real.gateOfRecords(),
