@@ -40,11 +40,6 @@ test.each(["http", "mqtt", "kafka"])("--%s reports the dates of its whole chain 
   writeCertificate(directory, 90);
   appendFileSync(certificate, readFileSync(writeCertificate(join(directory, "issuer"), 13).certificate));
   expect(openAfterAMinute()).toMatch(/^warning.*issuer.*expires at/);
-  // A certificate for six days is usually renewed when two days are left.
-  writeCertificate(directory, 2, -4);
-  expect(openAfterAMinute()).toBe("");
-  writeCertificate(directory, 1, -5);
-  expect(openAfterAMinute()).toMatch(/^warning.*expires at/);
   writeCertificate(directory, 15);
   expect(openAfterAMinute()).toBe("");
 

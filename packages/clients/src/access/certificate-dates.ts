@@ -2,11 +2,6 @@
 import { X509Certificate } from "node:crypto";
 
 const WARNING_MS = 14 * 86_400_000;
-/**
- * A short-lived certificate gets its warning only in this last share of its lifetime. Programs usually renew a
- * certificate when a third is left, so the warning means that the renewal is overdue.
- */
-const WARNING_SHARE = 1 / 4;
 
 export interface CertificateDates {
   /** Names the certificate in messages. */
@@ -31,7 +26,7 @@ export function datesIn(pem: string, file: string): CertificateDates[] {
   return dates.sort((one, other) => one.untilMs - other.untilMs);
 }
 
-/** Returns the most urgent problem of the chain, or undefined if the chain needs no renewal yet. */
+/** Returns the most urgent problem of the chain, or undefined if the chain stays valid for two weeks. */
 export function problemOf(chain: readonly CertificateDates[], nowMs: number): DateProblem | undefined {
   const kind = "certificate-invalid";
   for (const { name, fromMs, untilMs } of chain) {
@@ -43,9 +38,7 @@ export function problemOf(chain: readonly CertificateDates[], nowMs: number): Da
         message: `${name} is not valid before ${shown(fromMs)}, so clients refuse it; check this machine's clock`,
       };
   }
-  const soon = chain.find(
-    ({ fromMs, untilMs }) => untilMs - nowMs <= Math.min(WARNING_MS, (untilMs - fromMs) * WARNING_SHARE),
-  );
+  const soon = chain.find(({ untilMs }) => untilMs - nowMs <= WARNING_MS);
   return soon && { kind: "certificate-expires", message: `${soon.name} expires at ${shown(soon.untilMs)}; renew it` };
 }
 
