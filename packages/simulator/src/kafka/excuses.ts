@@ -1,16 +1,15 @@
 /** The promises that the judges of Kafka ports check, and the exceptions of the manual that excuse a case. */
 import type { Guarantee } from "../excuses.js";
-import type { Site } from "./site.js";
-import type { KafkaWorld, Written } from "./world.js";
+import type { RecordFacts, SiteFacts, WorldFacts } from "./facts.js";
 
 interface AtPort {
-  readonly world: KafkaWorld;
-  readonly site: Site;
+  readonly world: WorldFacts;
+  readonly site: SiteFacts;
 }
 
 /** A client relies on something that the port has told it at `sinceMs`. Earlier faults excuse nothing. */
 type Since = AtPort & { readonly sinceMs: number };
-type OfRecord = AtPort & { readonly record: Written };
+type OfRecord = AtPort & { readonly record: RecordFacts };
 type Excuse<Case> = Guarantee<Case>["excuses"][number];
 
 const raisedBy = ({ site }: AtPort): string => site.name;

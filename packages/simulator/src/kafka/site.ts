@@ -3,7 +3,7 @@ import type { VirtualMachine, VirtualNode } from "@meshwork/events/testing";
 import { type PortSettings, type TestClient, VirtualPort } from "@meshwork/kafka/testing";
 import { stackOf } from "../events/run-events.js";
 import { KEEPS_RANGE, NAMES_ONE_RECORD, ONE_OFFSET } from "./excuses.js";
-import type { KafkaWorld } from "./world.js";
+import type { Incident, WorldFacts } from "./facts.js";
 
 const RANGE_OFFSETS = 1e12;
 
@@ -13,13 +13,6 @@ const WARNINGS = {
   late: "consumers get them out of order",
   overtaken: "names an event that retention has deleted",
 } as const;
-
-/**
- * Something that has happened at a port. A fault has harmed its `log` or its `ledger`, the node has run
- * without the port, or the port has warned. In a `setback`, the disk has gone back to an earlier state in a way that the
- * node cannot notice. After `no-trace`, the disk looks as if the port had never served the topic.
- */
-type Incident = "log" | "ledger" | "setback" | "no-trace" | "no-port" | keyof typeof WARNINGS;
 
 /** A client has learnt that an offset names a record. An acknowledgement has no epoch. */
 export interface Sighting {
@@ -39,14 +32,14 @@ export class Site {
   /** The serial numbers of the records that a fault has taken from this machine's disk. */
   readonly lost = new Set<number>();
   readonly incidents: { readonly kind: Incident; readonly atMs: number }[] = [];
-  readonly #world: KafkaWorld;
+  readonly #world: WorldFacts;
   readonly #settings: Partial<PortSettings>;
   /** The last sighting of each offset and of each record. */
   readonly #sightings = new Map<string, Sighting & { readonly atMs: number }>();
   readonly #ranges = new Set<number>();
   readonly #waiting: (() => void)[] = [];
 
-  constructor(world: KafkaWorld, machine: VirtualMachine, settings: Partial<PortSettings>) {
+  constructor(world: WorldFacts, machine: VirtualMachine, settings: Partial<PortSettings>) {
     this.#world = world;
     this.machine = machine;
     this.name = machine.name;
