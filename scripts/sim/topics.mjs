@@ -41,6 +41,8 @@ export async function runTopicSeeds({ first, seeds }, report, { commit, workers,
     },
     workers,
   );
+  if (seeds >= LOG_EVERY && sums.excerpts === 0)
+    report.fail(`${kind} with keys`, "no reader got an excerpt of a wide batch");
   const all = Object.values(faults).reduce((sum, count) => sum + count, 0);
   const counts = Object.entries(sums).map(([name, count]) => `${name}: ${count}`);
   report.log([...counts, `faults: ${all}`].join(", "));

@@ -7,9 +7,10 @@ test("each kind of file and object has a row", () => {
   expect(Object.keys(TABLE).sort()).toEqual(Object.keys(STORED_KINDS).sort());
 });
 
-/** The sample has each fault once. */
+/** The sample has each fault at least once. */
 const SAMPLE = [
   "office/topics/shop/sales/*1.log: a flipped bit, with",
+  "office/topics/shop/scans/*.log: a flipped bit at the end, with",
   "office/topics/shop/prices/*.log: a zeroed block, without",
   "truck/topics/shop/unsent/*.log: a flipped bit at the end, without",
   "truck/topics/shop/unsent/*.log: a read-only disk, without",

@@ -16,7 +16,7 @@
  */
 
 import type { MeshError } from "@meshwork/base";
-import { type Batch, writerOf } from "./batches/batch.js";
+import { type Batch, isSigned, writerOf } from "./batches/batch.js";
 import type { PackedEvents } from "./batches/event-packer.js";
 import type { MayGrow } from "./files/batch-admission.js";
 import { sequenceOf } from "./files/file-names.js";
@@ -46,6 +46,8 @@ export class Log implements PositionGate {
   readonly admit = gateOf(this).admit;
   readonly admits = gateOf(this).admits;
   readonly own: OwnBatches;
+  /** Whether its writer has signed the batch for this topic. It is always false without the option `verify`. */
+  readonly isSigned: (batch: Batch) => boolean;
   readonly retention: LogRetention;
   readonly integrity: LogIntegrity;
   readonly #open: OpenLog;
@@ -70,6 +72,7 @@ export class Log implements PositionGate {
     this.#open = open;
     this.#files = files;
     this.#self = writerOf(options.id);
+    this.isSigned = (batch) => options.verify !== undefined && isSigned(options.topic, batch, options.verify);
     this.own = new OwnBatches(options, files.seen);
     this.#writer = new LogWriter(open, this.own, this, notify);
     this.retention = new LogRetention(open, this, notify);

@@ -33,6 +33,8 @@ export interface LogOptions extends Partial<Omit<LogFilesOptions, "disk" | "onMi
   readonly sign: (message: Uint8Array) => Uint8Array;
   /** The log uses this function to find signatures that the disk damaged shortly before a crash. */
   readonly verify?: Verify | undefined;
+  /** Whether the log may write wide batches now. It asks before each write with many keys. Default: never. */
+  readonly mayWiden?: () => boolean;
   /** Called when the node `id` was cloned together with its memory, and both clones write events. */
   readonly onCopied?: (id: string) => void;
 }
@@ -61,6 +63,7 @@ export async function openLog(given: LogOptions): Promise<OpenLog> {
     randomIncarnation: () => randomBytes(INCARNATION_BYTES).toString("hex"),
     onDamage: () => {},
     onCopied: () => {},
+    mayWiden: () => false,
     ...given,
   };
   const { disk, topic, id, sign, verify } = options;

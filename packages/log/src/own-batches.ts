@@ -15,7 +15,7 @@ import {
   type Batch,
   type BatchHead,
   type Draft,
-  draftOf,
+  draftsOf,
   NO_HASH,
   sealBatch,
   signAgain,
@@ -23,6 +23,7 @@ import {
   writerOf,
 } from "./batches/batch.js";
 import { countIn, FEW_EVENTS, type OwnEvents, type PackedEvents, unpack } from "./batches/event-packer.js";
+import { MIN_SLICES, widened } from "./batches/wide-batch.js";
 import { hashKeyOfEvent } from "./indexes/key-hashes.js";
 import type { LogOptions } from "./open-log.js";
 import type { End, Position } from "./positions/position.js";
@@ -71,7 +72,9 @@ export class OwnBatches {
     const loose: Uint8Array[] = [];
     const previous = () => batches.at(-1) ?? this.#run!;
     const sealLoose = () => {
-      for (const batch of this.#seal(groupsOf(loose.splice(0)).map(draftOf), previous())) batches.push(batch);
+      if (loose.length === 0) return;
+      const drafts = this.#widened(draftsOf(groupsOf(loose.splice(0))));
+      for (const batch of this.#seal(drafts, previous())) batches.push(batch);
     };
     for (const part of events) {
       if (part instanceof Uint8Array) loose.push(part);
@@ -104,8 +107,13 @@ export class OwnBatches {
 
   /** The hash of `previous` covers its incarnation and its numbers, so comparing the hash is enough. */
   #sealPacked(events: PackedEvents, previous: Run): readonly Batch[] {
+    if (events.sealed === undefined) events.drafts = this.#widened(events.drafts);
     if (events.sealed?.[0]?.before !== previous.hash) events.sealed = this.#seal(events.drafts, previous);
     return events.sealed!;
+  }
+
+  #widened(drafts: readonly Draft[]): readonly Draft[] {
+    return drafts.length >= MIN_SLICES && this.#options.mayWiden() ? widened(drafts) : drafts;
   }
 
   /** Turns the drafts into the batches that follow the batch `previous`. */
@@ -192,7 +200,7 @@ const hasOwnBatches = (events: OwnEvents): events is PackedEvents =>
   !(events instanceof Uint8Array) && events.count >= FEW_EVENTS;
 
 /**
- * Splits events into groups of consecutive events, one group for each batch.
+ * Splits events into groups of consecutive events, one group for each draft.
  *
  * A group has at most `BATCH_KEYS` keys, which are told apart by their hashes.
  *

@@ -193,12 +193,15 @@ export interface AnswerSink {
   readonly reception?: Reception | undefined;
   /** Called before each chunk that follows the keeper's first message. */
   readonly onChunk?: (() => void) | undefined;
+  /** Set this if the read request has asked for excerpts. */
+  readonly takesExcerpts?: boolean;
 }
 
 /** Reads a keeper's answer to a read request. The keeper first reports what it has, and then sends its batches. */
 export async function readAnswer(channel: Channel, sink: AnswerSink): Promise<void> {
   const { seen, take, leftOut, unfinished, frames, reception, onChunk } = sink;
   const splitter = reception ?? new BatchSplitter();
+  splitter.takesExcerpts = sink.takesExcerpts === true;
   let head: Uint8Array | undefined = new Uint8Array(0);
   const takeAll = (bytes: Uint8Array) => {
     const batches = splitter.push(bytes);

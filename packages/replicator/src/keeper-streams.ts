@@ -111,6 +111,7 @@ export class KeeperStreams<T> {
       isKeeper: false,
       looks,
       key,
+      takesExcerpts: key !== undefined || undefined,
       client,
       frames: offerOf(network),
       partial: reception?.offer(),
@@ -272,6 +273,7 @@ async function answerOf(
   };
   const ended = readAnswer(channel, {
     reception,
+    takesExcerpts: key !== undefined,
     onChunk: live ? onChunk : reportProgress,
     seen: ({ position, skipped, dropped, takenEveryMs, losses: encoded = new Uint8Array(0) }) => {
       const losses = decodeLosses(encoded);

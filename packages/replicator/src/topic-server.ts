@@ -8,18 +8,15 @@
 
 import { isThenable, MeshError, type Share } from "@meshwork/base";
 import {
-  addSpan,
   type Batch,
   type Beginning,
-  encodeLeftOut,
   encodePosition,
   Incarnations,
   joined,
   joinLosses,
-  labelledEventsOf,
   MAX_WRITERS,
   memoryOf,
-  Position,
+  type Position,
   QUESTION,
   type Span,
   writerOf,
@@ -28,8 +25,6 @@ import {
   decodeTopicCompare,
   decodeTopicRead,
   decodeTopicStarts,
-  keyMatcher,
-  keyOf,
   TakenReader,
   type TopicRead,
 } from "@meshwork/protocol";
@@ -47,6 +42,7 @@ import { digestOfLog } from "./digest.js";
 import { FrameWriter } from "./frame-writer.js";
 import { DICTIONARY_BYTES } from "./frames.js";
 import { GrowthBudget } from "./growth-budget.js";
+import { KeySelection } from "./key-selection.js";
 import { LeafPulls } from "./leaf-pulls.js";
 import { encodeLimits } from "./limits.js";
 import { PushIntake } from "./push-intake.js";
@@ -56,22 +52,6 @@ import { bytesToSend, type Reception } from "./resumption.js";
 
 /** While this keeper has no live reader, it allows writers to buffer their events for this long. */
 const MAY_WAIT_MS = 250;
-/**
- * For a reader with a key filter, the keeper filters and sends this many batches at a time. If the stream to the reader
- * is then full, the keeper does other work until the stream has room.
- */
-const SLICE_BATCHES = 200;
-/**
- * For a read with a key filter, the keeper reports which events it has left out. It sends a report once these events
- * amount to this many bytes per writer. The threshold is per writer because each report lists the writers' ids. More
- * frequent reports could use more bytes than the events that match the filter.
- */
-const LEFT_OUT_BYTES_OF_WRITER = 16 * 1024;
-/**
- * For a read with a key filter, the keeper reports which events it has left out. It sends a report at the latest when
- * these events amount to this many bytes, so that the reader sees progress.
- */
-const LEFT_OUT_BYTES = 4 * 1024 * 1024;
 /** A live reader reports at this interval how many events its program has consumed, if that number has changed. */
 const TAKEN_EVERY_MS = 2_000;
 const LEAF_TAKEN_EVERY_MS = 60_000;
@@ -401,7 +381,6 @@ export class TopicServer {
     isFramed: boolean,
   ): Promise<void> {
     const { after, live, isKeeper, looks, key, unchecked: isUnchecked, last, sinceMs, askedMsAgo } = request;
-    const isWanted = wantedBy(key);
     const beginning = { last, sinceMs, askedMsAgo, key, signal, share };
     const { log } = this.#replicator.options;
     share?.checkOpen();
@@ -436,7 +415,6 @@ export class TopicServer {
     });
     const { onStart, onFile = () => {}, onSent } = isKeeper ? { onSent: hooks.onPulled } : looks ? {} : hooks;
     onStart?.(position);
-    const leftOut = new LeftOut(key === undefined ? new Position() : position);
     const { deflater } = this.#replicator.options.network;
     const writer = isFramed ? new FrameWriter(channel, this.#replicator.frameCounts, deflater) : channel;
     const bytesOf = bytesToSend(request.partial);
@@ -444,16 +422,17 @@ export class TopicServer {
       const isFull = writer.write(joined(parts));
       if (isFull !== undefined) await isFull;
     };
-    const sendWanted = async (found: readonly Batch[], isWanted: (event: Uint8Array) => boolean) => {
-      for (let at = 0; at === 0 || at < found.length; at += SLICE_BATCHES) {
-        const batches = leftOut.without(found.slice(at, at + SLICE_BATCHES), isWanted);
-        const parts = batches.map(bytesOf);
-        if (leftOut.isDue) parts.unshift(leftOut.take());
-        if (parts.length > 0) await send(parts);
-        if (batches.length > 0) onSent?.(batches);
-      }
-    };
-    const onSkipped = (events: readonly Span[], bytes: number) => leftOut.add(events, bytes);
+    const selection =
+      key === undefined
+        ? undefined
+        : new KeySelection({
+            key,
+            position,
+            takesExcerpts: request.takesExcerpts === true,
+            isSigned: log.isSigned,
+            bytesOf,
+          });
+    const onSkipped = (events: readonly Span[], bytes: number) => selection?.leaveOut(events, bytes);
     // A reader can tell the keeper to skip checking the batches' hashes. With a key filter, the keeper checks them
     // anyway, because it has to parse the batches itself.
     const unchecked = isUnchecked === true && key === undefined;
@@ -463,13 +442,13 @@ export class TopicServer {
     // pull. Writers also set it, when they start a read only to learn which events this keeper has. Without the flag,
     // each such read would make this keeper download an archive object.
     for await (const found of isKeeper ? log.read(position, options) : log.readHistory(position, options)) {
-      if (isWanted !== undefined) await sendWanted(found, isWanted);
-      else if (found.length > 0) {
-        await send(found.map(bytesOf));
-        onSent?.(found);
+      for (const { parts, sent } of selection?.stepsOf(found) ?? [{ parts: found.map(bytesOf), sent: found }]) {
+        if (parts.length > 0) await send(parts);
+        if (sent.length > 0) onSent?.(sent);
       }
     }
-    if (leftOut.bytes > 0) await send([leftOut.take()]);
+    const notice = selection?.takeNotice();
+    if (notice !== undefined) await send([notice]);
     if (wanted !== undefined && !signal.aborted && (await losses.haveStruck(position, wanted, lossCount)))
       return channel.reset(ASK_AGAIN);
     // Fail a leaf's read if this keeper, while pulling, has skipped events that could not be proven authentic. The leaf
@@ -520,57 +499,4 @@ export class TopicServer {
 function reportsWantedOf({ live, isKeeper, isLeaf, looks }: TopicRead): { takenEveryMs?: number } {
   if (!live || isKeeper || (isLeaf && looks)) return {};
   return { takenEveryMs: isLeaf ? LEAF_TAKEN_EVERY_MS : TAKEN_EVERY_MS };
-}
-
-/**
- * Returns a test for whether an event matches the key filter. Without a filter it returns undefined: all events are
- * wanted.
- */
-function wantedBy(key: string | undefined): ((event: Uint8Array) => boolean) | undefined {
-  if (key === undefined) return undefined;
-  const matches = keyMatcher(key);
-  return (event) => matches(keyOf(event));
-}
-
-/**
- * Collects the events that were not sent to a reader with a key filter. A batch is sent or left out as a whole, because
- * its signature covers all of its events.
- */
-class LeftOut {
-  bytes = 0;
-  /**
-   * The reader's initial position, plus the events that the keeper has already reported as left out by the key filter.
-   */
-  readonly #told: Position;
-  #events: Position;
-
-  constructor(position: Position) {
-    this.#told = position.copy();
-    this.#events = new Position(position.incarnations);
-  }
-
-  add(events: readonly Span[], bytes: number): void {
-    for (const span of events) addSpan(this.#events, span);
-    this.bytes += bytes;
-  }
-
-  without(batches: readonly Batch[], isWanted: (event: Uint8Array) => boolean): Batch[] {
-    return batches.filter((batch) => {
-      if (labelledEventsOf(batch).some(isWanted)) return true;
-      this.add([batch], batch.bytes.length);
-      return false;
-    });
-  }
-
-  get isDue(): boolean {
-    return this.bytes >= Math.min(LEFT_OUT_BYTES, LEFT_OUT_BYTES_OF_WRITER * Math.max(1, this.#events.writerCount));
-  }
-
-  take(): Buffer {
-    const message = encodeLeftOut(this.#events, this.#told);
-    this.#told.merge(this.#events);
-    this.#events = new Position(this.#told.incarnations);
-    this.bytes = 0;
-    return message;
-  }
 }

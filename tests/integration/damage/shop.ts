@@ -10,6 +10,7 @@ import { addClient, removeClient, serveClients } from "@meshwork/clients";
 import { Authority, bootNode, type MeshNode, type NodeOptions, RulesFile } from "@meshwork/node";
 import { MemoryNetwork } from "@meshwork/transport";
 import { expect } from "vitest";
+import { countWideBatches } from "../../kit/wide-batches.js";
 
 export type Keeper = "office" | "depot";
 export type Name = Keeper | "truck" | "desk" | "till";
@@ -122,13 +123,16 @@ export async function recordShop(now: string, earlier: string, large: Large): Pr
   await work(shop, 1, large, token);
   // The second keeper comes last, so that it forgoes the notes that the office has deleted.
   const depot = await shop.start("depot", { ticket: depotTicket });
-  for (const topic of [large, "prices", "readings"])
+  for (const topic of [large, "prices", "readings", "scans"])
     expect((await read(depot, topic)).value).toEqual((await read(shop.keeper, topic)).value);
   const untilMs = Date.now() - 1;
   await shop.keeper.complete(large, { until: untilMs });
   await shop.stop("till", "desk", "depot", "office");
   for (let n = 0; n < 20; n++) await shop.nodes.get("truck")!.append("unsent", `${n}.`.padEnd(500));
+  await appendKeys(shop.nodes.get("truck")!, "parcels", 0, 0);
   await shop.close();
+  for (const name of ["office", "depot"]) expect(countWideBatches(join(now, name), "shop/scans")).toBe(4);
+  expect(countWideBatches(join(now, "truck"), "shop/parcels")).toBe(1);
   for (const name of readdirSync(join(office.dataDir, "invitations")))
     if (!invitations.includes(name)) rmSync(join(office.dataDir, "invitations", name));
   rmSync(join(now, "till"), { recursive: true });
@@ -145,12 +149,19 @@ async function work(shop: Shop, half: number, large: Large, token: string): Prom
   const [count, bytes] = EVENTS[large];
   for (let n = (half * count) / 2; n < ((half + 1) * count) / 2; n++)
     await writer.append(large, `${n}.`.padEnd(bytes), { copies: writer === keeper ? 0 : 1, ...WAIT });
+  for (const part of [0, 1]) await appendKeys(writer, "scans", 2 * half + part, writer === keeper ? 0 : 1);
   const prices = await keeper.table("prices");
   for (let n = 0; n < 100; n++) await prices.set(`item${half * 50 + n}`, half + n);
   await prices.close();
   for (let n = 0; n < 10; n++) await nodes.get("truck")!.append("readings", `${half}.${n}`, { copies: 1, ...WAIT });
   const body = (await (await shop.http(`/topics/${large}?reader=billing&live=0`, token)).text()).split("\n")[9]!;
   expect((await shop.http(`/topics/${large}/readers/billing`, token, { method: "PUT", body })).ok).toBe(true);
+}
+
+/** Appends one wide batch. */
+function appendKeys(node: MeshNode, topic: string, part: number, copies: number): Promise<number> {
+  const texts = Array.from({ length: 100 }, (_, n) => `${n}.${part}`.padEnd(60));
+  return node.appendAll(topic, texts, { labels: (text) => ({ key: `${text}`.split(".")[0]! }), copies, ...WAIT });
 }
 
 async function ask(question: () => Promise<unknown>): Promise<Answers[string]> {
@@ -161,11 +172,11 @@ async function ask(question: () => Promise<unknown>): Promise<Answers[string]> {
   }
 }
 
-async function read(node: MeshNode, topic: string): Promise<Answers[string]> {
+async function read(node: MeshNode, topic: string, key?: string): Promise<Answers[string]> {
   const texts: string[] = [];
   let missed = 0;
   const { told } = await ask(async () => {
-    for await (const event of node.read(topic, { live: false, timeoutMs: 10_000 })) {
+    for await (const event of node.read(topic, { live: false, key, timeoutMs: 10_000 })) {
       texts.push(event.text().slice(0, 8).trim());
       missed += event.missed;
     }
@@ -201,6 +212,9 @@ export const QUESTIONS = {
     if (isComplete) expect(answers.keeper, "the topic counts as complete").toMatchObject({ told: undefined });
     return answers;
   },
+  scans: topic("scans"),
+  scansByKey: (shop) => readers(shop, (node) => read(node, "scans", "99")),
+  parcels: ofTruck("parcels"),
   notes: topic("notes"),
   history: topic("history"),
   readings: ofTruck("readings"),

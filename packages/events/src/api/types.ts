@@ -105,7 +105,8 @@ export interface AppendAllOptions extends Pick<AppendOptions, "mesh" | "copies" 
   readonly timeoutMs?: number | undefined;
   /**
    * This function returns the key, the headers, the expiry and the delay of each event. Events with many different keys
-   * take longer to store, because the node signs a batch for every 12 keys. Default: none.
+   * take longer to store if a keeper compacts the topic, or if the mesh has nodes before 0.7.0. The node then signs a
+   * batch for every 12 keys. Default: none.
    */
   readonly labels?:
     | ((event: unknown) => Pick<AppendOptions, "key" | "headers" | "expiresMs" | "delayMs" | "notBefore">)

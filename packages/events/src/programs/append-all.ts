@@ -6,7 +6,8 @@
  */
 
 import { MeshError, unlessAborted } from "@meshwork/base";
-import type { AppendAllOptions } from "../api/types.js";
+import { isPlainKey } from "@meshwork/protocol";
+import type { AppendAllOptions, AppendOptions } from "../api/types.js";
 import { checkWritable } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { borrowedBody, checkedCopies, checkedDueTime, eventBody, reportUnknown } from "../values/arguments.js";
@@ -53,8 +54,13 @@ export async function appendAll(
   const trace = labels || delay ? topics.host.tracing.headers() : {};
   const tracing = { headers: () => trace };
   let repeating: Repeating | undefined;
+  const addsNoLabels = delay === undefined && options.idempotencyKey === undefined && Object.keys(trace).length === 0;
   const add = (value: unknown): void => {
     const chosen = labels?.(value);
+    // Fast path: most events with labels have only a key, and then need none of the objects below.
+    const key = addsNoLabels && chosen ? loneKeyOf(chosen) : undefined;
+    if (key !== undefined)
+      return void bulk.addKeyed(typeof value === "string" ? Buffer.from(value) : borrowedBody(value), key);
     const own =
       delay === undefined || (chosen?.delayMs ?? chosen?.notBefore) !== undefined ? chosen : { ...chosen, ...delay };
     // Check the labels first. Their getters could run code that overwrites the borrowed body.
@@ -83,6 +89,12 @@ export async function appendAll(
     return addAll(topics, given, bulk, add, ofList === undefined ? end : () => bulk.end());
   };
   return once.appendAll(topic, options, run).finally(ofList);
+}
+
+/** Returns the key if it is the only label, and needs no further check. */
+function loneKeyOf({ key, headers, expiresMs, delayMs, notBefore }: AppendOptions): string | undefined {
+  const isAlone = headers === undefined && expiresMs === undefined && delayMs === undefined && notBefore === undefined;
+  return isAlone && typeof key === "string" && isPlainKey(key) ? key : undefined;
 }
 
 /** Adds the events, and then calls `end`, which resolves with their number. */

@@ -80,6 +80,11 @@ export class BulkAppend implements Series {
     this.#send(event);
   }
 
+  /** Like `add`, for an event whose only label is a key for which `isPlainKey` holds. */
+  addKeyed(body: Uint8Array, key: string): void {
+    if (this.#topic.mayBeCompanion || !this.#packer.addKeyed(body, key)) this.add(body, { key });
+  }
+
   /** Counts an event that an earlier call has stored. A long run of such events lets the event loop run in between. */
   skip(): void {
     this.#isTurnOver = ++this.#stored % SKIPS_PER_TURN === 0;

@@ -2,18 +2,22 @@
 import type { DirectoryChange, DirectoryEntry } from "@meshwork/protocol";
 import type { Members } from "../host.js";
 
+export type RecordFlag = "servesGroups" | "knowsEarlierReaders";
+
 export class VirtualMembers implements Members {
   /** Whether the node has learned who the members are. */
   isKnown = false;
   readonly setServesGroups: Members["setServesGroups"];
+  readonly setKnowsEarlierReaders: (knowsEarlierReaders: boolean) => void;
   readonly #entries = new Map<string, DirectoryEntry>();
   readonly #homes = new Map<string, string>();
   /** The value is the generation of a node that has said goodbye. */
   readonly #departed = new Map<string, number | undefined>();
   readonly #listeners = new Set<(change: DirectoryChange) => void>();
 
-  constructor(setServesGroups: Members["setServesGroups"]) {
-    this.setServesGroups = setServesGroups;
+  constructor(setFlag: (name: RecordFlag, value: boolean) => void) {
+    this.setServesGroups = (value) => setFlag("servesGroups", value);
+    this.setKnowsEarlierReaders = (value) => setFlag("knowsEarlierReaders", value);
   }
 
   byId(id: string): DirectoryEntry | undefined {

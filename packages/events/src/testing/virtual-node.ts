@@ -15,7 +15,7 @@ import { type Notice, raiseNotice } from "../notices.js";
 import { readersOf } from "../values/user-values.js";
 import type { VirtualBucket } from "./virtual-bucket.js";
 import type { VirtualDrive } from "./virtual-drive.js";
-import { VirtualMembers } from "./virtual-members.js";
+import { type RecordFlag, VirtualMembers } from "./virtual-members.js";
 import { VirtualNetwork, type VirtualNetworkOptions } from "./virtual-network.js";
 import { VirtualProcess } from "./virtual-process.js";
 
@@ -96,6 +96,8 @@ export class VirtualNode {
       startedAtMs: wallMs(),
       readsIncrements: true,
       holdsDelays: true,
+      readsExcerpts: true,
+      compacts: [...keep].flatMap(([topic, { compact }]) => (compact ? topic : [])),
       ...keeping,
       ...(options.credential && { type: name, credential: options.credential }),
     };
@@ -111,7 +113,7 @@ export class VirtualNode {
     this.life = life;
     this.#options = options;
     this.entry = { id, name, mesh: MESH, type: name, record: record as NodeRecord, state: "alive", ...times };
-    this.members = new VirtualMembers((servesGroups) => this.#setServesGroups(servesGroups));
+    this.members = new VirtualMembers((flag, value) => this.#setFlag(flag, value));
     this.members.learn(this.entry, clock.nowMs());
     const handlers = () => this.events.peerHandlers;
     const self = { id, name, ...(options.credential && { type: name }) };
@@ -158,9 +160,9 @@ export class VirtualNode {
     this.onNotice?.(notice);
   }
 
-  #setServesGroups(servesGroups: boolean): void {
-    if (!this.life.isAlive || this.entry.record.servesGroups === servesGroups) return;
-    this.entry = { ...this.entry, record: { ...this.entry.record, servesGroups } };
+  #setFlag(flag: RecordFlag, value: boolean): void {
+    if (!this.life.isAlive || this.entry.record[flag] === value) return;
+    this.entry = { ...this.entry, record: { ...this.entry.record, [flag]: value } };
     this.members.learn(this.entry, this.life.clock.nowMs());
     this.#options.onChange(this);
   }

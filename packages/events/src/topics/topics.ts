@@ -23,6 +23,7 @@ import { TopicRights } from "./access/rights.js";
 import { Tenants } from "./access/tenants.js";
 import { TopicRules } from "./access/topic-rules.js";
 import { WriterPasses } from "./access/writer-passes.js";
+import { BatchWidths } from "./batch-widths.js";
 import { CompanionIntake } from "./companions/companion-intake.js";
 import { FamilyBytes } from "./companions/family-bytes.js";
 import { GroupCopies } from "./companions/group-copies.js";
@@ -117,6 +118,7 @@ export class Topics {
   readonly retentionClock: RetentionClock;
   readonly partialBatches: PartialBatches;
   readonly #unopened: UnopenedTopics;
+  readonly #widths: BatchWidths;
   readonly #linked: LinkedTopics;
   readonly #searches: ArchiveSearches;
   readonly #indexCache = new IndexCache();
@@ -182,11 +184,14 @@ export class Topics {
     });
     this.retentionClock = new RetentionClock(host);
     this.partialBatches = new PartialBatches(host.clock, host.shares.own);
+    this.#widths = new BatchWidths(host, kept);
     const context: ReplicaContext = {
       partialBatches: this.partialBatches,
       retentionClock: this.retentionClock,
       ...{ host, kept, realms, rules, family, passes, folders, keepers, fileBytes, archiveEveryMs },
       isKeeper: (key) => rights.isKeeper(key),
+      // Keepers compact most of the topics that hold internal records, and do not announce that.
+      mayWiden: (key) => !this.at(key).mayBeCompanion && this.#widths.mayWiden(key),
       hasSeenBucket: () => replicas.opened.some(({ archive }) => archive?.hasSeenBucket),
       keepOpen: (key) => replicas.open(key),
       indexCache: this.#indexCache,
@@ -417,6 +422,7 @@ export class Topics {
     if (checksFiles) this.#retry();
     this.retentionClock.tick();
     this.partialBatches.tick();
+    this.#widths.tick(this.#isWriter);
     for (const replica of this.replicas.opened) {
       const { activity, archive, log, unconfirmed } = replica;
       replica.applyLimits();
@@ -426,6 +432,10 @@ export class Topics {
       // Ignore disk errors here, because the next append or read reports them.
       if (checksFiles) log.integrity.checkMissing().catch(() => {});
     }
+  }
+
+  get #isWriter(): boolean {
+    return this.replicas.opened.some(({ log }) => log.hasWritten);
   }
 
   /** Repeats what has failed, so that a problem also ends while no program uses its topic. */
@@ -452,6 +462,7 @@ export class Topics {
       topicDeflatingBytes: this.host.network.deflater?.waitingBytes ?? 0,
       topicSlowKeepers: this.host.network.slowPeers ?? 0,
       topicGroupCopies: this.groupCopies?.size ?? 0,
+      topicKnownNodes: this.#widths.size,
       topicClaims: this.claims.size,
       topicHeldBytes: this.host.shares.pool("memory").taken,
       topicReadings: this.readings.size,
@@ -493,6 +504,8 @@ export class Topics {
     this.#cancelReport();
     this.rules.stop();
     this.keepers.stop();
+    this.#widths.stop();
+    this.#widths.tick(this.#isWriter);
     if (this.groupCopies !== undefined) await this.groupCopies.close();
     await Promise.all([this.scrub.close(), this.removals.close(), this.replicas.close()]).finally(() =>
       this.retentionClock.close(),

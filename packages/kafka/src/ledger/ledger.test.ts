@@ -244,7 +244,7 @@ test.each(ACCIDENTS)("after a crash, a new range begins with the warning %j", (w
     const [watch, office] = [new LedgerWatch(), mesh.start("office", { keep })];
     await watch.open(office, "sales", 2);
     const { clusterId } = watch.ledgers;
-    await appendMany(office, why.includes("Kafka ledger") ? 4_000 : 1);
+    await appendMany(office, why.includes("Kafka ledger") ? 8_000 : 1);
     await (await logOf(office)).following.follower!.check();
     await appendEach(office, 3, "late");
     office.crash();

@@ -15,7 +15,7 @@ const { DUPLICATE_SEQUENCE_NUMBER, KAFKA_STORAGE_ERROR, NONE, OUT_OF_ORDER_SEQUE
 const KEEPER = { keep: ["sales"] };
 
 const numbers = (from: number, count: number) => Array.from({ length: count }, (_, at) => `${from + at}`);
-/** Each record has its own key, so the log needs a batch for every twelve of them. */
+/** Each record has its own key, so the log needs a slice for every twelve of them, and a batch for every 192. */
 const sales = (from: number, count: number): TestRecord[] => numbers(from, count).map((n) => ({ key: n, value: n }));
 const sequenced = (from: number, count: number, producerEpoch = 0, producerId = 7) =>
   batchOf(sales(from, count), { producerId, producerEpoch, baseSequence: from });
@@ -274,13 +274,13 @@ describe("Produce", () => {
     }));
 });
 
-/** Stores the batch 0, crashes while the batch 1 to 40 is being written, and restarts. `tear` changes the log file. */
+/** Stores the batch 0, crashes while the batch 1 to 640 is being written, and restarts. `tear` changes the log file. */
 async function afterTornWrite(mesh: VirtualMesh, tear: (log: Buffer) => Buffer) {
   const { node, client, disk } = await start(mesh, "office", KEEPER);
   const first = (await produce(client, sequenced(0, 1))).baseOffset;
   const texts = mesh.machine("office").drive.textsAt(folderOfTopic("sales"));
   const [files, earlierTexts] = [await backUp(mesh, "office", "sales"), [...texts]];
-  await produce(client, sequenced(1, 40));
+  await produce(client, sequenced(1, 640));
   node.crash();
   const log = [...files.keys()].find((name) => name.endsWith(".log"))!;
   await restore(mesh, "office", "sales", files.set(log, tear(Buffer.from(disk().bytesOf(log)))));
@@ -334,14 +334,14 @@ describe("an idempotent producer", () => {
       const { first, node, client } = await afterTornWrite(mesh, (log) =>
         log.subarray(0, log.lastIndexOf(BATCH_MARKER) - 5),
       );
-      expect(await textsOf(node, "sales")).toEqual(numbers(0, 25));
+      expect(await textsOf(node, "sales")).toEqual(numbers(0, 385));
       if (isSplit) await node.append("sales", "other");
       const answer = isSplit
         ? { errorCode: DUPLICATE_SEQUENCE_NUMBER, baseOffset: -1 }
         : { errorCode: NONE, baseOffset: first + 1 };
-      for (const _ of [1, 2]) expect(await produce(client, sequenced(1, 40))).toMatchObject(answer);
-      expect(await codesOf(client, sequenced(41, 1))).toEqual([NONE]);
-      expect((await textsOf(node, "sales")).filter((text) => text !== "other")).toEqual(numbers(0, 42));
+      for (const _ of [1, 2]) expect(await produce(client, sequenced(1, 640))).toMatchObject(answer);
+      expect(await codesOf(client, sequenced(641, 1))).toEqual([NONE]);
+      expect((await textsOf(node, "sales")).filter((text) => text !== "other")).toEqual(numbers(0, 642));
     }),
   );
 
@@ -349,8 +349,8 @@ describe("an idempotent producer", () => {
     VirtualMesh.test(async (mesh) => {
       const tear = (log: Buffer) => log.fill(0, log.lastIndexOf(BATCH_MARKER) - 100, log.lastIndexOf(BATCH_MARKER));
       const { client } = await afterTornWrite(mesh, tear);
-      await mesh.until(async () => (await codesOf(client, sequenced(1, 40)))[0] !== KAFKA_STORAGE_ERROR);
-      expect(await codesOf(client, sequenced(1, 40))).toEqual([OUT_OF_ORDER_SEQUENCE_NUMBER]);
+      await mesh.until(async () => (await codesOf(client, sequenced(1, 640)))[0] !== KAFKA_STORAGE_ERROR);
+      expect(await codesOf(client, sequenced(1, 640))).toEqual([OUT_OF_ORDER_SEQUENCE_NUMBER]);
     }));
 
   test("stores a batch once even if the log could not take its failed write back", () =>

@@ -3,6 +3,7 @@ import { DecodeError } from "@meshwork/base";
 import { Position } from "../positions/position.js";
 import { decodePosition, encodePosition, POSITION_LIMITS } from "../positions/position-text.js";
 import { BATCH_MARKER, type Batch, batchLength, decodeBatch, HEAD_BYTES, joined, Views } from "./batch.js";
+import { decodeExcerpt, EXCERPT_CODE, excerptLength } from "./excerpts.js";
 
 /** The sender may put this marker after any batch on a stream, to ask which events the receiver has on disk. */
 export const QUESTION = Buffer.from([0xb7, 0x6d, 0x6c, 0x3f]);
@@ -68,6 +69,8 @@ export class BatchSplitter {
   leftOut: Position | undefined;
   /** The size of the beginnings that the last chunk has resumed. */
   resumedBytes = 0;
+  /** Only a read with a key filter sets this, because a log must never store an excerpt. */
+  takesExcerpts = false;
   /** The bytes received so far of a batch that is not complete yet. */
   #parts: Uint8Array[] = [];
   #size = 0;
@@ -148,6 +151,7 @@ export class BatchSplitter {
     const code = codeAt(bytes, at);
     if (code === QUESTION_CODE) return QUESTION.length;
     if (code === RESUMED_CODE) return RESUMED_BYTES;
+    if (code === EXCERPT_CODE && this.takesExcerpts) return excerptLength(bytes, at) ?? CODE_AND_LENGTH_BYTES;
     const isLeftOut = code === LEFT_OUT_CODE && this.#isFromKeeper;
     const length = isLeftOut ? leftOutLength(bytes.subarray(at)) : batchLength(bytes, at);
     return length ?? (code === undefined ? QUESTION.length : CODE_AND_LENGTH_BYTES);
@@ -159,7 +163,7 @@ export class BatchSplitter {
     else if (code === LEFT_OUT_CODE) {
       this.leftOut ??= new Position();
       this.leftOut.merge(decodePosition(bytes.subarray(CODE_AND_LENGTH_BYTES)));
-    } else batches.push(decodeBatch(bytes));
+    } else batches.push(code === EXCERPT_CODE ? decodeExcerpt(bytes) : decodeBatch(bytes));
   }
 
   /** The number of bytes received so far of an incomplete batch. */

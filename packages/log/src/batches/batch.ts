@@ -29,9 +29,8 @@ export const HEAD_BYTES = 170;
 /** The maximum total size of a batch's events. Only a batch with a single event can be larger. */
 export const BATCH_BYTES = 128 * 1024;
 /**
- * The maximum number of keys in one batch of this node. All events without a key together count as one key. A reader
- * with a key filter gets whole batches, because a signature covers a whole batch. A write with many keys is therefore
- * split into small batches, so that the reader gets fewer unwanted events.
+ * The maximum number of keys in a narrow batch, and in a slice of a wide batch (`wide-batch.ts`). All events without a key
+ * together count as one key. A reader with a key filter gets whole batches or slices, so this limits its unwanted events.
  */
 export const BATCH_KEYS = 12;
 export const LENGTH_BYTES = 4;
@@ -49,6 +48,8 @@ const AT = {
   previous: 148,
   first: 154,
 };
+/** From this offset on, a header names the writer, its incarnation, the events' numbers and their time. */
+export const NAMES_AT: number = AT.id;
 const HASH_BYTES = 16;
 const NO_INCARNATION = "0".repeat(2 * INCARNATION_BYTES);
 export const NO_HASH = "0".repeat(2 * HASH_BYTES);
@@ -76,17 +77,27 @@ export interface Batch extends BatchHead {
    * counts the events in it that come before event number `first`. Use such an object only to read its events.
    */
   readonly skipped?: number;
+  /** Set if this object is an excerpt of a wide batch (`excerpts.ts`). Use such an object only to read its events. */
+  readonly proof?: SliceProof;
+}
+
+/** The second signature of a wide batch, and what it has to cover. */
+export interface SliceProof {
+  readonly claim: Buffer;
+  readonly signature: Buffer;
 }
 
 /** The fields of a batch's header that its writer chooses. */
 export type NewHead = Omit<BatchHead, "writer" | "last" | "hash">;
 export type NewBatch = NewHead & { readonly events: readonly Uint8Array[] };
-type Sign = (message: Uint8Array) => Uint8Array;
+export type Sign = (message: Uint8Array) => Uint8Array;
 
 /** The events of a future batch. `bytes` has the batch's full length, but the header is not written yet. */
 export interface Draft {
   readonly bytes: Buffer;
   readonly count: number;
+  /** Set for a wide batch. It writes the second signature, which depends on the header. */
+  readonly signSlices?: (topic: string, bytes: Buffer, sign: Sign) => void;
 }
 
 export const writerOf = (id: string): string => id.slice(0, 2 * WRITER_BYTES);
@@ -98,24 +109,30 @@ export const storedBytes = (event: Uint8Array): number => LENGTH_BYTES + event.l
 export const lengthAt = (bytes: Uint8Array, at: number): number =>
   ((bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!) >>> 0;
 
-/** Copies the events into a new draft. */
-export function draftOf(events: readonly Uint8Array[]): Draft {
-  const bytes = Buffer.allocUnsafeSlow(events.reduce((sum, event) => sum + storedBytes(event), HEAD_BYTES));
-  let at = HEAD_BYTES;
-  for (const event of events) {
-    bytes.writeUInt32BE(event.length, at);
-    bytes.set(event, at + LENGTH_BYTES);
-    at += storedBytes(event);
-  }
-  return { bytes, count: events.length };
+/** Copies each group of events into a draft. The drafts are adjacent in memory. */
+export function draftsOf(groups: readonly (readonly Uint8Array[])[]): Draft[] {
+  let size = HEAD_BYTES * groups.length;
+  for (const events of groups) for (const event of events) size += storedBytes(event);
+  const bytes = Buffer.allocUnsafeSlow(size);
+  let at = 0;
+  return groups.map((events) => {
+    const from = at;
+    at += HEAD_BYTES;
+    for (const event of events) {
+      bytes.writeUInt32BE(event.length, at);
+      bytes.set(event, at + LENGTH_BYTES);
+      at += storedBytes(event);
+    }
+    return { bytes: groups.length === 1 ? bytes : bytes.subarray(from, at), count: events.length };
+  });
 }
 
 /** Encodes and signs a batch. `sign` is called with the bytes that `signatureInput` returns. */
 export const encodeBatch = (topic: string, batch: NewBatch, sign: Sign): Batch =>
-  sealBatch(topic, draftOf(batch.events), batch, sign);
+  sealBatch(topic, draftsOf([batch.events])[0]!, batch, sign);
 
 /** Writes the header, the hash and the signature into the draft. The batch shares its memory with the draft. */
-export function sealBatch(topic: string, { bytes, count }: Draft, head: NewHead, sign: Sign): Batch {
+export function sealBatch(topic: string, { bytes, count, signSlices }: Draft, head: NewHead, sign: Sign): Batch {
   const { origin, id, incarnation, first, timeMs, before } = head;
   bytes.set(BATCH_MARKER);
   bytes.writeUInt32BE(bytes.length, AT.length);
@@ -127,6 +144,7 @@ export function sealBatch(topic: string, { bytes, count }: Draft, head: NewHead,
   bytes.writeUIntBE(first, AT.first, 6);
   bytes.writeUInt32BE(count, AT.first + 6);
   bytes.writeUIntBE(timeMs, AT.first + 10, 6);
+  signSlices?.(topic, bytes, sign);
   const hash = hashOf(bytes);
   bytes.write(hash, AT.hash, "hex");
   bytes.set(sign(signatureInput(topic, bytes)), AT.signature);
@@ -325,8 +343,13 @@ function signatureInput(topic: string, bytes: Buffer): Uint8Array {
   return Buffer.concat([Buffer.from(`meshwork/topic-log/1\0${topic}\0`), hash]);
 }
 
+/** Like `signatureInput`, for the second signature of a wide batch. Neither signature is valid in place of the other. */
+export const claimInput = (topic: string, claim: Buffer): Uint8Array =>
+  Buffer.concat([Buffer.from(`meshwork/topic-slices/1\0${topic}\0`), claim]);
+
 /** Whether the writer itself has signed this batch for this topic. */
-export function isSigned(topic: string, { id, bytes }: Batch, verify: Verify): boolean {
+export function isSigned(topic: string, { id, bytes, proof }: Batch, verify: Verify): boolean {
+  if (proof !== undefined) return verify(id, claimInput(topic, proof.claim), proof.signature);
   return verify(id, signatureInput(topic, bytes), bytes.subarray(AT.signature, AT.signature + 64));
 }
 

@@ -1,10 +1,19 @@
 /**
  * Writes events straight into the memory of their future batches, so that an event needs no object and no further copy.
- * One buffer holds one batch, or several small batches if the events have many keys.
+ * One buffer holds one draft, or several small drafts if the events have many keys. The log may join those drafts.
  *
  * Each `BulkAppend` and each `UnitPacker` has its own packer, which fills one buffer at a time, and keeps at most `MAX_FREE_BUFFERS` more.
  */
-import { type EventLabels, encodeInPlace, encodeLabelled, isLabelled, sizeInPlace } from "@meshwork/protocol";
+import {
+  type EventLabels,
+  encodeInPlace,
+  encodeLabelled,
+  isLabelled,
+  sizeInPlace,
+  sizeWithLoneKey,
+  writeWithLoneKey,
+} from "@meshwork/protocol";
+import { hashKey } from "../indexes/key-hashes.js";
 import {
   BATCH_BYTES,
   BATCH_KEYS,
@@ -34,12 +43,15 @@ const NO_LABELS: EventLabels = {};
  */
 export const FEW_EVENTS = 12;
 
-/** Tells the keys of events apart. It is the key itself or a hash of it, and undefined for an event without a key. */
-export type KeyName = string | number | undefined;
+/** Tells the keys of events apart. It is a hash of the key, and undefined for an event without a key. */
+export type KeyName = number | undefined;
+
+const nameOf = (key: string | undefined): KeyName => (key === undefined ? undefined : hashKey(key));
 
 /** Consecutive events in the drafts of their batches. The log writes the headers into the drafts. */
 export interface PackedEvents {
-  readonly drafts: readonly Draft[];
+  /** The log replaces the drafts if it joins them into wide batches. */
+  drafts: readonly Draft[];
   readonly count: number;
   /** The size of all drafts. */
   readonly byteCount: number;
@@ -93,6 +105,16 @@ export class EventPacker {
     return this.#addLabelled(body, labels ?? NO_LABELS);
   }
 
+  /** Like `add`, for an event whose only label is a key for which `isPlainKey` holds. */
+  addKeyed(body: Uint8Array, key: string): boolean {
+    const length = sizeWithLoneKey(body, key);
+    const buffer = this.bufferFor(length, hashKey(key));
+    if (buffer === undefined) return false;
+    writeWithLoneKey(buffer, this.eventAt, body, key);
+    this.added(length);
+    return true;
+  }
+
   #addText(text: string): boolean {
     const buffer = this.bufferFor(CHARACTER_BYTES * text.length, undefined);
     if (buffer !== undefined) this.added(buffer.write(text, this.eventAt));
@@ -100,7 +122,7 @@ export class EventPacker {
   }
 
   #addEncoded(event: Uint8Array, key: string | undefined): boolean {
-    const buffer = this.bufferFor(event.length, key);
+    const buffer = this.bufferFor(event.length, nameOf(key));
     if (buffer === undefined) return false;
     buffer.set(event, this.eventAt);
     this.added(event.length);
@@ -110,7 +132,7 @@ export class EventPacker {
   #addLabelled(body: Uint8Array, labels: EventLabels): boolean {
     const length = sizeInPlace(body, labels);
     if (length === undefined) return this.#addEncoded(encodeLabelled(body, labels), labels.key);
-    const buffer = this.bufferFor(length, labels.key);
+    const buffer = this.bufferFor(length, nameOf(labels.key));
     if (buffer === undefined) return false;
     encodeInPlace(buffer, this.eventAt, body, labels);
     this.added(length);

@@ -7,7 +7,7 @@
  */
 import { type Batch, HEAD_BYTES, LENGTH_BYTES, lengthAt } from "../batches/batch.js";
 import { type Block, type Blocks, extentOf, type FileIndex } from "./file-index.js";
-import { encodeHashes, hashKeyOfEvent } from "./key-hashes.js";
+import { encodeHashes, HashSet, hashKeyOfEvent } from "./key-hashes.js";
 import { AuthorList, SpanList } from "./spans.js";
 
 /**
@@ -27,18 +27,19 @@ export interface IndexHead {
 class OpenBlock {
   readonly at: number;
   readonly spans = new SpanList();
-  keys: Set<number> | undefined = new Set();
+  keys: HashSet | undefined;
   count = 0;
   oldestMs = Number.POSITIVE_INFINITY;
   newestMs = Number.NEGATIVE_INFINITY;
 
-  constructor(at: number) {
+  constructor(at: number, expectedKeys = 0) {
     this.at = at;
+    this.keys = new HashSet(expectedKeys);
   }
 
   until(end: number): Block {
     const { at, count, oldestMs, newestMs, spans, keys } = this;
-    return { at, end, count, oldestMs, newestMs, spans: spans.encode(), keys: keys && encodeHashes(keys) };
+    return { at, end, count, oldestMs, newestMs, spans: spans.encode(), keys: keys && encodeHashes(keys.hashes) };
   }
 }
 
@@ -72,7 +73,7 @@ export class IndexBuilder {
     this.end = at + bytes.length;
     if (this.end - open.at < this.#blockBytes) return;
     this.#blocks.push(open.until(this.end));
-    this.#open = new OpenBlock(this.end);
+    this.#open = new OpenBlock(this.end, open.keys?.size);
   }
 
   #addKeys({ bytes }: Batch): void {

@@ -96,6 +96,7 @@ const ROWS = {
     remedy: "move it and its copy away, and let Kafka's clients create their topics again",
   },
   "kafka-names": { place: "data", path: "kafka/names.json", recovery: "cache" },
+  "batch-widths": { place: "data", path: "batch-widths", recovery: "cache", skipsSync: true },
   "retention-clock": { place: "data", path: "clock", recovery: "cache" },
   "writer-passes": { place: "data", path: "topics/**/.passes", recovery: "only-here" },
   "realm-owner": {

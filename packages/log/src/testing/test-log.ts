@@ -32,15 +32,19 @@ export interface ReadEvent {
 }
 
 /** Reads all events that the position lacks, and adds them to the position one by one, as a program does. */
-export async function readEvents(log: Log, position: Position = new Position()): Promise<ReadEvent[]> {
+export async function readEvents(
+  log: Log,
+  position: Position = new Position(),
+  textOf: (event: Buffer) => string = String,
+): Promise<ReadEvent[]> {
   const events: ReadEvent[] = [];
   for await (const batches of log.read(position.rebasedOn(new Incarnations(log.seen.incarnations)))) {
-    for (const batch of batches) events.push(...newEvents(batch, position));
+    for (const batch of batches) events.push(...newEvents(batch, position, textOf));
   }
   return events;
 }
 
-function* newEvents(batch: Batch, position: Position): Generator<ReadEvent> {
+function* newEvents(batch: Batch, position: Position, textOf: (event: Buffer) => string): Generator<ReadEvent> {
   const { writer, incarnation, origin } = batch;
   position.incarnations.learn(writer, incarnation, origin);
   let n = batch.first;
@@ -48,7 +52,7 @@ function* newEvents(batch: Batch, position: Position): Generator<ReadEvent> {
     if (position.missing(writer, incarnation, n, n).length > 0) {
       yield {
         name: `${writer}/${incarnation}/${n}`,
-        text: event.toString(),
+        text: textOf(event),
         missed: position.add(writer, incarnation, n),
       };
     }

@@ -176,6 +176,7 @@ function membersOf({ member, labels, remote }: EventsLinks): EventsHost["members
     isAloneIn: (mesh) => isAloneIn(directories, mesh),
     findKeepers: (mesh, topic) => remote.find(mesh, { keeps: topic }),
     setServesGroups: (servesGroups) => labels.set({ servesGroups }),
+    setKnowsEarlierReaders: (knowsEarlierReaders) => labels.set({ knowsEarlierReaders }),
   };
 }
 

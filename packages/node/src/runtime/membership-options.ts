@@ -77,6 +77,7 @@ function ownDescription(
 ): () => RecordDescription {
   const startedAtMs = Date.now();
   const credential = admissions.passOf(options.mesh);
+  const compacts = [...options.keep].flatMap(([name, { compact }]) => (compact ? name : []));
   return () => {
     const { sent, received } = totals(transport.counters);
     const { load } = member;
@@ -96,6 +97,8 @@ function ownDescription(
       ...(credential === undefined ? {} : { credential }),
       ...labels.current,
       readsIncrements: true,
+      readsExcerpts: true,
+      ...(compacts.length > 0 && { compacts }),
       ...((labels.current.keeps?.length ?? 0) > 0 && { holdsDelays: true }),
       ...(credential !== undefined && (labels.current.keeps?.length ?? 0) > 0 && { takesLeaves: true }),
       ...(options.archive !== undefined && { hasArchive: true }),

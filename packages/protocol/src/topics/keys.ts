@@ -22,6 +22,16 @@ export function isKey(text: string): boolean {
   return isText(text) && !HAS_WILD_LEVEL.test(text);
 }
 
+/** Whether the string is a short ASCII key without `+`, `#` and `$`. Such a key is valid, and is not reserved. */
+export function isPlainKey(text: string): boolean {
+  const { length } = text;
+  for (let at = 0; at < length; at++) {
+    const code = text.charCodeAt(at);
+    if (code < 0x20 || code > 0x7e || code === 0x2b || code === 0x23 || code === 0x24) return false;
+  }
+  return length > 0 && length < 0x80;
+}
+
 export function isKeyFilter(text: string): boolean {
   return isText(text) && !text.split("/").slice(0, -1).includes("#");
 }

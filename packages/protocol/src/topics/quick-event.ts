@@ -20,6 +20,7 @@ export const TAG = {
   appendedFor: 0x42,
   kafka: 0x52,
   notBeforeMs: 0x58,
+  slices: 0x62,
   name: 0x0a,
   value: 0x12,
 } as const;
@@ -298,6 +299,12 @@ function isAsciiKey(text: string): boolean {
   return text !== "";
 }
 
+/** Returns undefined unless the bytes, of which there are at most `MAX_TEXT`, are a valid ASCII key. */
+export function asciiKeyOf(bytes: Uint8Array, from: number, end: number): string | undefined {
+  const text = asciiOf(bytes, from, end);
+  return text !== undefined && isAsciiKey(text) ? text : undefined;
+}
+
 /**
  * Decodes the fields of an event, which lie between `from` and `limit`. Returns undefined if the event needs the slower,
  * general decoder in labelled-event.ts. The event's body shares memory with `bytes`.
@@ -335,6 +342,7 @@ export function quickDecode(
     } else if (tag === TAG.expiresAtMs && expiresAtMs === undefined) expiresAtMs = reader.varint();
     else if (tag === TAG.changedAtMs && changedAtMs === undefined) changedAtMs = reader.varint();
     else if (tag === TAG.notBeforeMs && notBeforeMs === undefined) notBeforeMs = reader.varint();
+    else if (tag === TAG.slices) reader.at = reader.end();
     else return undefined;
   }
   if (reader.isBroken) return undefined;

@@ -109,6 +109,8 @@ export interface TopicRead {
    * and send all events.
    */
   readonly key?: string | undefined;
+  /** If true, the keeper may answer `key` with excerpts of wide batches. Earlier versions ignore this field. */
+  readonly takesExcerpts?: boolean | undefined;
   /**
    * The name of the client program for which the node reads, such as `delivery`. Keepers of earlier versions ignore
    * this field, and list the node itself as the reader.
@@ -200,6 +202,7 @@ const REQUEST = new Message({
   isLeaf: optional(flag(14)),
   resumes: optional(flag(15)),
   partial: optional(bytes(16, MAX_PARTIAL_BYTES, "partial batches")),
+  takesExcerpts: optional(flag(17)),
 });
 
 export function encodeTopicGive({ topic, position, source, frames, isLeaf, resumes }: TopicGive): Uint8Array {

@@ -19,6 +19,8 @@ export interface Labels {
    * topics of each topic that it keeps (companions.ts).
    */
   readonly servesGroups?: boolean;
+  /** True if the node is a keeper that knows a member or leaf which reads no excerpts of wide batches. */
+  readonly knowsEarlierReaders?: boolean;
 }
 
 const TAG = new Message({
@@ -68,11 +70,11 @@ export const tagField = (number: number): Field<readonly [string, string]> =>
   );
 
 /**
- * Whether two records have the same tags, subscribed topics, kept topics and `servesGroups` flag. The order of tags and
+ * Whether two records have the same tags, subscribed topics, kept topics and flags. The order of tags and
  * topics does not matter.
  */
 export function sameLabels(a: Labels, b: Labels): boolean {
-  if (a.servesGroups !== b.servesGroups) return false;
+  if (a.servesGroups !== b.servesGroups || !a.knowsEarlierReaders !== !b.knowsEarlierReaders) return false;
   return sameTags(a.tags, b.tags) && sameNames(a.topics, b.topics) && sameNames(a.keeps, b.keeps);
 }
 

@@ -78,6 +78,12 @@ export interface NodeRecord {
   readonly readsIncrements?: true;
   /** True if the node holds delayed events back when it leads a group. Earlier versions run these events at once. */
   readonly holdsDelays?: true;
+  /** True if the node reads and serves excerpts of wide batches. Earlier versions exchange only whole batches. */
+  readonly readsExcerpts?: true;
+  /** True if the node is a keeper that knows a member or leaf without `readsExcerpts`. */
+  readonly knowsEarlierReaders?: boolean;
+  /** The entries of `keeps` that the node compacts. Earlier versions do not tell. */
+  readonly compacts?: readonly string[];
   /**
    * True if the node can be the home of leaves. Every keeper of a closed mesh can, unless it runs an earlier version.
    */
@@ -178,6 +184,9 @@ const RECORD = new Message({
   hasArchive: optional(flag(33)),
   holdsDelays: optional(flag(34)),
   problemsDigest: optional(uint(35)),
+  readsExcerpts: optional(flag(36)),
+  knowsEarlierReaders: optional(flag(37)),
+  compacts: optional(bytes(38, LABEL_LIMITS.topics, "compacted topics")),
 });
 
 /**
@@ -190,8 +199,21 @@ export function encodeRecord(record: NodeRecord): Uint8Array {
   // `*` is sent as the flag `keepsAll`, because earlier versions refuse a record that lists `*` as a topic.
   const keeps = record.keeps?.filter((name) => name !== ALL_TOPICS);
   const servesGroups = record.servesGroups || undefined;
-  return RECORD.encode({ ...record, keeps, keepsAll, servesGroups, tags: record.tags && Object.entries(record.tags) });
+  const knowsEarlierReaders = record.knowsEarlierReaders || undefined;
+  // The names themselves might not fit into the record a second time, so their indexes among the sorted names are sent.
+  const compacts = record.compacts && Uint8Array.from(record.compacts, (name) => sorted(record.keeps).indexOf(name));
+  return RECORD.encode({
+    ...record,
+    keeps,
+    keepsAll,
+    servesGroups,
+    knowsEarlierReaders,
+    compacts,
+    tags: record.tags && Object.entries(record.tags),
+  });
 }
+
+const sorted = (names: readonly string[] = []): string[] => [...names].sort();
 
 /**
  * Decodes a record. Throws only `DecodeError`. The signature is not checked here, because it is part of the envelope
@@ -238,6 +260,9 @@ function slim(fields: ReturnType<typeof RECORD.read>): NodeRecord {
     ...(fields.servesGroups ? { servesGroups: true } : {}),
     ...(fields.readsIncrements ? { readsIncrements: true } : {}),
     ...(fields.holdsDelays ? { holdsDelays: true } : {}),
+    ...(fields.readsExcerpts ? { readsExcerpts: true } : {}),
+    ...(fields.knowsEarlierReaders ? { knowsEarlierReaders: true } : {}),
+    ...(fields.compacts ? { compacts: sorted(keeps).filter((_, index) => fields.compacts!.includes(index)) } : {}),
     ...(fields.takesLeaves ? { takesLeaves: true } : {}),
     ...(fields.isDiskLow ? { isDiskLow: true } : {}),
     ...(fields.isDiskReadOnly ? { isDiskReadOnly: true } : {}),

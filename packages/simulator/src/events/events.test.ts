@@ -61,6 +61,10 @@ test("a job runs again in schedule 88, in which it is retried while its dead let
   expect((await runEvents({ seed: 88 })).failure).toBeUndefined();
 });
 
+test.each([2, 5])("schedule %i reads excerpts of wide batches", async (seed) => {
+  expect((await runEvents({ seed })).excerpts).toBeGreaterThan(0);
+});
+
 test("a seed always gives the same schedule", async () => {
   const traceOf = async () => (await runEvents({ seed: 6, traced: "" })).trace;
   expect(await traceOf()).toEqual(await traceOf());

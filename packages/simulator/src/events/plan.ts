@@ -67,6 +67,8 @@ export interface Plan {
   readonly largeShare: number;
   /** Whether the lists of `appendAll` are so long, and have so many keys, that each becomes several batches. */
   readonly hasLongLists: boolean;
+  /** Whether programs append so many keys at once that batches are wide, and a program reads by key. */
+  readonly readsByKey: boolean;
   /** The number of events that one writer appends in a single burst. */
   readonly flood: number;
   /**
@@ -84,10 +86,14 @@ export interface Plan {
 /** Draws a random plan. The fields of `changes` override the drawn values. */
 export function drawPlan(random: Random, seed: number, changes: Partial<Plan>): Plan {
   const drawn = draw(random, seed);
-  // A run with given faults or a given roster repeats a known schedule, so it gets damage and long lists only on
+  // A run with given faults or a given roster repeats a known schedule, so it gets damage and many keys only on
   // request, and no limit on its faults.
   const isKnown = changes.faults !== undefined || changes.roster !== undefined;
-  let plan = { ...drawn, ...(isKnown && { damages: [], hasLongLists: false, isWild: true }), ...changes };
+  let plan = {
+    ...drawn,
+    ...(isKnown && { damages: [], hasLongLists: false, readsByKey: false, isWild: true }),
+    ...changes,
+  };
   // The fault `lost-file` relies on another keeper's copy, which may be damaged. A flood makes each search of a disk slow.
   if (plan.damages.length > 0) plan = { ...plan, flood: 0, faults: plan.faults.filter((each) => each !== "lost-file") };
   if (plan.leaves === 0) return plan;
@@ -107,13 +113,14 @@ function draw(random: Random, seed: number): Plan {
     programs: programs.length > 0 ? programs : [random.pick(all)],
     faults: FAULTS.filter(() => random.chance(faultChance)),
     isStaggered: random.chance(0.2),
-    // The next seven fields are computed directly from the simulation's seed. Drawing random numbers for them would
+    // The next eight fields are computed directly from the simulation's seed. Drawing random numbers for them would
     // change all later random choices of the run.
     leaves: seed % 5 === 0 && seed % 4 !== 0 ? 1 + (seed % 3) : 0,
     compresses: seed % 5 === 1,
     damages: seed % 8 === 7 || seed % 32 === 3 ? DAMAGES.filter((_, at) => ((seed % 7) + 1) & (1 << at)) : [],
     isWild: seed % 11 < 4,
     hasLongLists: seed % 3 === 1,
+    readsByKey: seed % 3 === 2,
     hasRules: seed % 4 === 0,
     roster: seed % 4 !== 3 ? "none" : seed % 16 === 3 ? "apart" : "keepers",
     fileBytes,

@@ -20,6 +20,7 @@ import { Faults } from "./faults.js";
 import type { Finding } from "./findings.js";
 import { Forger } from "./forger.js";
 import { RECOVERY_MS } from "./history.js";
+import { KeyReaders } from "./key-readers.js";
 import { isKnown } from "./known-failures.js";
 import { Leaves } from "./leaves.js";
 import { loseHome } from "./lost-home.js";
@@ -65,6 +66,8 @@ export interface EventsResult {
   readonly findings: readonly Finding[];
   readonly events: number;
   readonly jobs: number;
+  /** The number of events that were read in excerpts of wide batches. */
+  readonly excerpts: number;
   readonly promises: PromiseCounts;
   readonly faults: Readonly<Record<string, number>>;
   readonly trace: readonly string[] | undefined;
@@ -112,6 +115,7 @@ export async function runEvents({ seed, omit, traced, plan }: EventsOptions): Pr
     findings,
     events: writers.offered.length,
     jobs,
+    excerpts: world.workloads.find((each) => each instanceof KeyReaders)?.excerpts ?? 0,
     promises: world.cases.counts,
     faults: faults.counts,
     trace,
@@ -134,6 +138,7 @@ function addWorkloads(world: World): { readonly writers: Writers; readonly group
   if (plan.damages.length > 0) workloads.push(new Answers(world, writers));
   workloads.push(writers, ...groups);
   if (plan.programs.includes("readers")) workloads.push(new Readers(world));
+  if (plan.readsByKey) workloads.push(new KeyReaders(world, writers));
   if (plan.programs.includes("tables")) workloads.push(new Tables(world));
   if (plan.programs.includes("derive")) workloads.push(new Derivers(world));
   if (plan.programs.includes("forger")) workloads.push(new Forger(world, [failed, groupsTopicOf(TOPICS.events)]));

@@ -68,14 +68,21 @@ export class Writers implements Workload {
     } else for (let left = random.length(8); left > 0; left--) this.#append(node);
   }
 
-  #offer(writer: VirtualNode, isSmall = false): Sale {
+  /** Appends one event with each key, as a list or with concurrent calls. */
+  appendKeys(node: VirtualNode, keys: readonly string[]): void {
+    const sales = keys.map((key) => this.#offer(node, true, key));
+    if (this.#world.random.chance(0.5)) this.#appendAll(node, sales);
+    else for (const sale of sales) this.#append(node, sale);
+  }
+
+  #offer(writer: VirtualNode, isSmall = false, givenKey?: string): Sale {
     const { random, plan, nowMs } = this.#world;
     const serial = this.offered.length;
     const key = random.chance(plan.hotShare) ? "hot" : `k${random.int(plan.hasLongLists ? KEYS_OF_LONG_LISTS : KEYS)}`;
     const hasKey = random.chance(plan.keyShare);
     this.offered.push({
       serial,
-      key: hasKey ? key : undefined,
+      key: givenKey ?? (hasKey ? key : undefined),
       writer,
       atMs: nowMs,
       outcome: "unknown",
@@ -95,9 +102,8 @@ export class Writers implements Workload {
     this.onStored(offered);
   }
 
-  #append(node: VirtualNode): void {
+  #append(node: VirtualNode, sale = this.#offer(node)): void {
     const world = this.#world;
-    const sale = this.#offer(node);
     const options = { key: this.offered[sale.serial]!.key, copies: world.random.pick([0, 0, 1]) };
     this.offered[sale.serial]!.hasCopy ||= options.copies > 0;
     world.log(`${node.name} appends ${sale.serial} with the key ${options.key}`);

@@ -43,7 +43,8 @@ export const pickWeights = (random: Random): Weights => (random.chance(0.3) ? { 
 
 /** The implementation of each fault. It is passed a random machine and a random keeper, and may ignore either. */
 const FAULTS: Readonly<Record<Kind, (simulation: Simulation, any: TopicMachine, keeper: TopicMachine) => void>> = {
-  append: ({ world: { random, writers }, programs }, _, keeper) => {
+  append: ({ world: { random, writers, hasKeys }, programs }, _, keeper) => {
+    if (hasKeys && random.chance(0.2)) programs.appendKeys(random.chance(0.2) ? keeper : random.pick(writers));
     for (let left = random.intBetween(1, 5); left > 0; left--)
       void programs.append(random.chance(0.2) ? keeper : random.pick(writers), random.chance(0.3) ? 1 : 0);
   },

@@ -5,8 +5,10 @@
 
 import type { MeshError } from "@meshwork/base";
 import { type EventName, positionFromText, positionToText } from "@meshwork/log";
+import { encodeEvent } from "@meshwork/protocol";
 import type { EventLedger } from "./event-ledger.js";
 import { readLive } from "./event-reader.js";
+import { UNWANTED, WANTED_KEY } from "./event-value.js";
 import { REPEATS_NOTHING } from "./excuses.js";
 import type { Links } from "./links.js";
 import type { Running, TopicMachine } from "./topic-machine.js";
@@ -15,6 +17,7 @@ import { nameOf } from "./trace.js";
 
 /** The checks assume that a keeper learns of all other keepers within this time after it has started. */
 const INTRODUCED_MS = 2_000;
+const BURST_EVENTS = 50;
 
 export class Programs {
   readonly #world: TopicWorld;
@@ -27,20 +30,30 @@ export class Programs {
     this.#ledger = ledger;
   }
 
+  /** Appends events with so many keys at once that they become a wide batch. */
+  appendKeys(machine: TopicMachine): void {
+    const { random, topics } = this.#world;
+    const topic = random.pick(topics);
+    for (let n = 0; n < BURST_EVENTS; n++)
+      void this.append(machine, 0, topic, random.chance(0.05) ? WANTED_KEY : `${n}`);
+  }
+
   /** Appends a new event, and waits until `wantedCopies` keepers have it. */
   async append(
     machine: TopicMachine,
     wantedCopies: number,
     topic = this.#world.random.pick(this.#world.topics),
+    key = WANTED_KEY,
   ): Promise<void> {
     const { life, running } = machine;
     if (running === undefined) return;
-    const value = this.#world.newValue();
-    const body = Buffer.from(`${value} ${"x".repeat(this.#world.random.int(250))}`);
+    const value = (key === WANTED_KEY ? "" : UNWANTED) + this.#world.newValue();
+    const body = Buffer.from(`${value} ${"x".repeat(key === WANTED_KEY ? this.#world.random.int(250) : 0)}`);
+    const event = this.#world.hasKeys ? encodeEvent({ key, body }) : body;
     let copies = wantedCopies;
     let name: EventName | undefined;
     try {
-      name = await machine.append(topic, body, copies).catch((error) => {
+      name = await machine.append(topic, event, copies).catch((error) => {
         if ((error as MeshError).code !== "MESH_E_TIMEOUT") throw error;
         copies = 0;
         return undefined;
@@ -58,7 +71,7 @@ export class Programs {
     const { random, clock, cases } = this.#world;
     const { life } = machine;
     const position = positionFromText(machine.saved.get(topic)?.position ?? "");
-    for await (const events of readLive(running, position)) {
+    for await (const events of readLive(running, position, this.#world.readsByKey(machine) ? WANTED_KEY : undefined)) {
       if (life?.isAlive !== true) return;
       const before = machine.saved.get(topic)?.values ?? [];
       for (const { writer, value } of events) {
@@ -67,6 +80,7 @@ export class Programs {
         if (cases.violates(REPEATS_NOTHING, { hasWarned, isUnclear }, before.includes(value)))
           this.#world.fail(`${value} was read twice${hasWarned ? "" : " without a warning"}`);
       }
+      this.#world.excerpts += events.filter(({ isOfExcerpt }) => isOfExcerpt).length;
       const values = [...before, ...events.map(({ value }) => value)];
       machine.saved.set(topic, { position: positionToText(position), values });
       if (random.chance(0.2)) await clock.sleep(random.int(300));

@@ -19,6 +19,7 @@
  */
 import type { Invariant } from "@meshwork/replicator";
 import type { PromiseCounts } from "../excuses.js";
+import { UNWANTED } from "./event-value.js";
 import { applyFault, pickWeights, replaceDisks } from "./faults.js";
 import { checkHealthyMesh } from "./healthy-mesh.js";
 import { checkNewKeepers } from "./new-keepers.js";
@@ -37,23 +38,33 @@ export interface TopicsOptions {
    * first byte of its id.
    */
   readonly traced?: string | undefined;
+  /** Whether the schedule has wide batches and a reader by key. Default: every third schedule. */
+  readonly hasKeys?: boolean;
 }
 
 export interface TopicsResult {
   readonly failure: string | undefined;
   readonly confirmed: number;
   readonly read: number;
+  /** The number of events that were read in excerpts of wide batches. */
+  readonly excerpts: number;
   readonly promises: PromiseCounts;
   readonly faults: Readonly<Record<string, number>>;
   readonly trace: readonly string[];
 }
 
-export async function runTopics({ seed, omit, traced }: TopicsOptions): Promise<TopicsResult> {
+export async function runTopics({
+  seed,
+  omit,
+  traced,
+  hasKeys = seed % 3 === 0,
+}: TopicsOptions): Promise<TopicsResult> {
   const simulation = createSimulation(seed, omit, traced);
   const { world, ledger, processes } = simulation;
   const { random, machines, trace } = world;
   const weights = pickWeights(random);
   const faults: Record<string, number> = {};
+  world.hasKeys = hasKeys;
   addMachines(world);
   for (const machine of machines) void processes.start(machine);
   const growing = createSimulation(seed, omit, traced);
@@ -75,6 +86,7 @@ export async function runTopics({ seed, omit, traced }: TopicsOptions): Promise<
     failure,
     confirmed: ledger.confirmed,
     read,
+    excerpts: world.excerpts,
     faults,
     promises: world.cases.counts,
     trace: [...trace.lines, ...growing.world.trace.lines],
@@ -155,7 +167,8 @@ async function checkSilence({ world, links }: Simulation): Promise<void> {
 
 async function checkEvents({ world, ledger }: Simulation): Promise<void> {
   for (const machine of world.readers) {
-    const lost = ledger.unreadBy(new Set(machine.valuesRead));
+    const isWanted = (value: string) => !(world.readsByKey(machine) && value.startsWith(UNWANTED));
+    const lost = ledger.unreadBy(new Set(machine.valuesRead)).filter(isWanted);
     if (lost.length > 0) world.fail(`${nameOf(machine)}, a reader, never got ${lost.join(" ")}`);
   }
   for (const machine of world.keepers) {

@@ -190,6 +190,7 @@ export class TopicMachine {
       now: () => START_MS + clock.nowMs() + this.clockAheadMs,
       maxFileBytes: keeps ? KEEPER_FILE_BYTES : WRITER_FILE_BYTES,
       wantsZeros: () => around.writesZeros,
+      mayWiden: () => true,
       zerosAfterWrites: ZEROS_AFTER_WRITES,
       randomIncarnation: () =>
         omit === "unique-incarnation" ? id.slice(0, 12) : Buffer.from(random.bytes(6)).toString("hex"),
@@ -247,7 +248,7 @@ export class TopicMachine {
     };
   }
 
-  async append(topic: string, event: Buffer, copies: number, timeoutMs = 10_000): Promise<EventName | undefined> {
+  async append(topic: string, event: Uint8Array, copies: number, timeoutMs = 10_000): Promise<EventName | undefined> {
     return this.running?.get(topic)?.replicator.appender.append(event, copies, timeoutMs);
   }
 

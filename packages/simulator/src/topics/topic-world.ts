@@ -25,6 +25,10 @@ export class TopicWorld {
   #values = 0;
   /** In two of five schedules, the logs write zeros behind their batches. */
   readonly writesZeros: boolean;
+  /** Whether events have keys. Writers then also append many keys at once, and the last reader reads by key. */
+  hasKeys = false;
+  /** The number of events that the reader by key has got in excerpts of wide batches. */
+  excerpts = 0;
   #failure: Failure | undefined;
 
   constructor(seed: number, traced: string | undefined) {
@@ -64,6 +68,10 @@ export class TopicWorld {
 
   get readers(): TopicMachine[] {
     return this.#having("reader");
+  }
+
+  readsByKey(machine: TopicMachine): boolean {
+    return this.hasKeys && machine === this.readers.at(-1);
   }
 
   #having(role: Role): TopicMachine[] {

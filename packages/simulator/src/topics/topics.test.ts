@@ -24,6 +24,11 @@ test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP 
   },
 );
 
+test("schedules with keys read excerpts of wide batches", async () => {
+  const results = [await runTopics({ seed: 3 }), await runTopics({ seed: 6 })];
+  expect(Math.max(...results.map(({ excerpts }) => excerpts))).toBeGreaterThan(0);
+});
+
 test.each([
   [1032, "a bound is damaged while its node runs"],
   [1214, "a former keeper loses all its log files"],
@@ -34,7 +39,7 @@ test.each([
   [4506, "a log's end is unreadable at one start, and damaged at the next"],
   [4883, "all disks lose the events between a reader's position and a restored backup"],
 ])("nothing is lost in schedule %i, in which %s", async (seed) => {
-  expect((await runTopics({ seed })).failure).toBeUndefined();
+  expect((await runTopics({ seed, hasKeys: false })).failure).toBeUndefined();
 });
 
 /**
@@ -49,7 +54,7 @@ test.each(NEEDED_BY.map((seed, index) => [INVARIANTS[index]!, seed] as const))(
   "without the rule %s, some schedule fails",
   async (omit, first) => {
     for (let seed = first; seed < first + MOST_SEEDS; seed++)
-      if ((await runTopics({ seed, omit })).failure !== undefined) return;
+      if ((await runTopics({ seed, omit, hasKeys: false })).failure !== undefined) return;
     expect.fail(`${MOST_SEEDS} schedules did not need it`);
   },
 );

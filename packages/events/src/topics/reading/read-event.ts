@@ -18,7 +18,13 @@ import {
   positionToText,
   Views,
 } from "@meshwork/log";
-import { APPENDED_FOR_HEADER, keyMatcher, type LabelledEvent, labelledEventIn } from "@meshwork/protocol";
+import {
+  APPENDED_FOR_HEADER,
+  keyMatcher,
+  type LabelledEvent,
+  LoneKeyReader,
+  labelledEventIn,
+} from "@meshwork/protocol";
 import type { LostRange, Reading } from "@meshwork/replicator";
 import type { TopicEvent } from "../../api/types.js";
 import type { EventsHost, HostClock } from "../../host.js";
@@ -104,7 +110,7 @@ export function newEvents(
   // event that cannot be skipped.
   for (let at = events.length - 1; at >= 0; at--) {
     events[at]!.more = false;
-    if (includeExpired || events[at]!.labels?.expiresAtMs === undefined) break;
+    if (includeExpired || events[at]!.expires === undefined) break;
   }
   return events;
 }
@@ -123,6 +129,7 @@ function addEvents(
 ): void {
   const { bytes, skipped = 0 } = run.batch;
   const views = new Views(bytes);
+  const lone = new LoneKeyReader(bytes);
   const { last } = run;
   let missed = lacking;
   let end = HEAD_BYTES;
@@ -130,14 +137,18 @@ function addEvents(
     const from = end + LENGTH_BYTES;
     end = endOfEventAt(bytes, end);
     if (n < first) continue;
-    const labels = labelledEventIn(bytes, from, end, views);
+    const key = lone.read(from, end);
+    // Fast path: an event whose only label is its key needs no object for its labels.
+    const labels = key === undefined ? labelledEventIn(bytes, from, end, views) : undefined;
     if (
-      isKeyWanted?.(labels?.key) === false ||
+      isKeyWanted?.(key ?? labels?.key) === false ||
       (clock !== undefined && labels !== undefined && isExpired(labels, clock))
     )
       continue;
-    const body = labels === undefined ? views.subarray(from, end) : (labels.body ?? EMPTY);
-    events.push(new ReadEvent(run, n, body, labels, missed));
+    const bodyAt = key === undefined ? from : lone.bodyAt;
+    const bodyEnd = key === undefined ? end : lone.bodyEnd;
+    const body = labels === undefined ? views.subarray(bodyAt, bodyEnd) : (labels.body ?? EMPTY);
+    events.push(new ReadEvent(run, n, body, labels, missed, key));
     missed = 0;
   }
 }
@@ -170,13 +181,20 @@ export class ReadEvent implements TopicEvent {
    */
   done: TopicEvent["done"] = notNamed;
   readonly #run: Run;
-  readonly #labels: LabelledEvent | undefined;
+  #labels: LabelledEvent | undefined;
   /** The lost last events of writers that `missed` counts. */
   #lastEvents: readonly LostRange[] | undefined;
 
-  constructor(run: Run, n: number, body: Uint8Array, labels: LabelledEvent | undefined, missed: number) {
+  constructor(
+    run: Run,
+    n: number,
+    body: Uint8Array,
+    labels: LabelledEvent | undefined,
+    missed: number,
+    loneKey?: string,
+  ) {
     this.topic = run.topic;
-    this.key = labels?.key;
+    this.key = loneKey ?? labels?.key;
     this.headers = labels === undefined ? NO_HEADERS : headersOf(labels);
     this.body = body;
     this.isDeletion = labels !== undefined && labels.body === undefined;
@@ -195,6 +213,7 @@ export class ReadEvent implements TopicEvent {
 
   /** The event's decoded labels. Undefined for a plain event, which has no key, headers or expiry. */
   get labels(): LabelledEvent | undefined {
+    if (this.key !== undefined) this.#labels ??= { body: this.body, key: this.key };
     return this.#labels;
   }
 

@@ -122,11 +122,10 @@ export class Readings {
     const spans: (() => void)[] = [];
     return new BatchIterator(batches, {
       onNext: (event) => {
-        const { labels } = event;
         // Check the expiry again, because the program may have spent a long time on the previous event.
-        if (labels !== undefined && !includeExpired && isExpired(labels, host.clock)) return false;
+        if (event.expires !== undefined && !includeExpired && isExpired(event.labels!, host.clock)) return false;
         if (passes?.(event) === false) return false;
-        if (labels !== undefined && event.headers.traceparent !== undefined) spans.push(host.tracing.begin(event));
+        if (event.headers.traceparent !== undefined) spans.push(host.tracing.begin(event));
         return true;
       },
       onDone: () => {

@@ -12,6 +12,7 @@
 import {
   eventsOf,
   type Folder,
+  isStoredAs,
   type Log,
   Position,
   // biome-ignore lint/style/noRestrictedImports: the position comes from this node's own file
@@ -91,6 +92,6 @@ function appenderOf(target: Topic): (event: Uint8Array) => Promise<unknown> {
 /** Reads on until it finds a copy of the event with a number above `n`. Resolves with false if there is none. */
 async function skipTo(events: AsyncIterator<OwnEvent>, event: Uint8Array, n: number): Promise<boolean> {
   for (let next = await events.next(); next.done !== true; next = await events.next())
-    if (next.value.name.n > n && Buffer.compare(next.value.event, event) === 0) return true;
+    if (next.value.name.n > n && isStoredAs(event, next.value.event)) return true;
   return false;
 }

@@ -58,6 +58,8 @@ export interface ReplicaContext {
   readonly archiveEveryMs: number | undefined;
   /** Whether this node keeps the topic, and the rules allow that. */
   readonly isKeeper: (key: string) => boolean;
+  /** Whether this node may write wide batches to the topic now. */
+  readonly mayWiden: (key: string) => boolean;
   /** Whether this node has compared the log of any topic with the bucket before. */
   readonly hasSeenBucket: () => boolean;
   /** Creates a topic's folder, and keeps this node's copy of the topic open until the node closes. */
@@ -148,6 +150,7 @@ export class Replica {
         keeps: wanted !== undefined && (hasDays || guard.lacksArchive) ? "within limits" : wanted,
         maxFileBytes: fileBytes,
         wantsZeros: () => syncsEachWrite && !space.isShort,
+        mayWiden: () => context.mayWiden(key),
         indexCache: context.indexCache,
         onDamage: ({ file }, lost) => {
           const all = damaged.get(file) ?? new Position();
