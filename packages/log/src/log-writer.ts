@@ -294,9 +294,11 @@ export class LogWriter {
     try {
       await this.#files.write(batches, pushesEarly ? push : undefined, sync);
       this.#pushesEarly = true;
+      this.#options.onWritten();
     } catch (error) {
       this.#own.failed();
       this.#pushesEarly = false;
+      this.#options.onWritten(error as Error);
       throw diskError(this.#options, error, mayBePushed);
     }
   }

@@ -37,6 +37,8 @@ export interface LogOptions extends Partial<Omit<LogFilesOptions, "disk" | "onMi
   readonly mayWiden?: () => boolean;
   /** Called when the node `id` was cloned together with its memory, and both clones write events. */
   readonly onCopied?: (id: string) => void;
+  /** Called after each write of events, with the error if the write has failed. */
+  readonly onWritten?: (error?: Error) => void;
 }
 
 /** What the parts of an open log share. */
@@ -63,6 +65,7 @@ export async function openLog(given: LogOptions): Promise<OpenLog> {
     randomIncarnation: () => randomBytes(INCARNATION_BYTES).toString("hex"),
     onDamage: () => {},
     onCopied: () => {},
+    onWritten: () => {},
     mayWiden: () => false,
     ...given,
   };

@@ -85,11 +85,13 @@ const flipBit = ({ mesh, text }) => damageText(mesh, "office", "sales", text);
 
 export const SCENARIOS: Record<string, Scenario> = {
   "disk-full": at(KEEPER, ({ drive }) => toggle((isOn) => drive.setFull(isOn))),
-  "write-fails": at({}, async ({ drive, sell }) => {
-    await sell();
-    return toggle((isOn) => {
+  "write-fails": at({}, ({ drive, sell }) => {
+    let round = 0;
+    return toggle(async (isOn) => {
+      // The first fault meets a topic without files, and the second a topic with events.
+      if (isOn && round++ > 0) await sell();
       drive.setFull(isOn);
-      return isOn && sell(1, "x".repeat(500_000)).catch(ignore);
+      if (isOn) await sell(1, "x".repeat(500_000)).catch(ignore);
     });
   }),
   "topic-unopened": at({}, ({ office, drive }) => {

@@ -122,9 +122,7 @@ export class Replica {
     host.leaf?.uses(nameOf(key));
     let replica: Replica | undefined;
     const freedBytes = () => (replica === undefined ? 0 : replica.#freedBytes);
-    const onFailed = (error: Error): void =>
-      host.report({ kind: "write-fails", topic: key, error }, () => replica?.isOpen === true && space.isFailing);
-    const space = new TopicSpace({ folder: diskOf(host, key), clock: host.clock, freedBytes, onShort, onFailed });
+    const space = new TopicSpace({ folder: diskOf(host, key), clock: host.clock, freedBytes, onShort });
     await space.measure();
     const hasFewInodes = space.last !== undefined && lacksInodes(space.last);
     const { fileBytes = fileBytesFor(ownBytesOn(space.last), kept.limitsOf(key), hasFewInodes) } = context;
@@ -160,6 +158,11 @@ export class Replica {
           host.report({ kind: "damaged-file", topic: key, file: join(folders.of(key).path, file) }, lasts);
           replica?.replicator.lost(lost);
           replica?.archive?.refresh();
+        },
+        onWritten: (error) => {
+          if (error !== undefined)
+            host.report({ kind: "write-fails", topic: key, error }, () => replica?.isOpen === true && space.isFailing);
+          space.onWritten(error !== undefined);
         },
         onCopied: (writer) => host.report({ kind: "copied-machine", topic: key, writer }),
       },

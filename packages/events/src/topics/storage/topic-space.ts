@@ -32,8 +32,6 @@ export interface TopicSpaceOptions {
   readonly freedBytes: () => number;
   /** Called when a write finds that the disk is low on space. */
   readonly onShort: (space: TopicSpace) => void;
-  /** Called when a write of events has failed. */
-  readonly onFailed: (error: Error) => void;
 }
 
 export class TopicSpace {
@@ -137,9 +135,7 @@ export class TopicSpace {
       list: () => disk.list(),
       create: async (name, content) => {
         if (name.endsWith(".index")) await checkFloor(this.#options.folder, content.length);
-        const creating = disk.create(name, content);
-        if (name.endsWith(".log")) creating.catch(this.#onFailed);
-        return guarded(name, await creating);
+        return guarded(name, await disk.create(name, content));
       },
       open: async (name) => guarded(name, await disk.open(name)),
       remove: (name) => disk.remove(name),
@@ -157,24 +153,17 @@ export class TopicSpace {
         const length = lengthOf(bytes);
         this.#unmeasuredBytes -= length;
         // Fast path: for nearly every write, the last measurement of the free space is recent and leaves enough room.
-        const hasRoom = this.#unmeasuredBytes >= 0 && this.isFresh;
-        const writing = hasRoom ? file.write(bytes, at) : this.#admit(length).then(() => file.write(bytes, at));
-        writing.then(this.#onWritten, this.#onFailed);
-        return writing;
+        if (this.#unmeasuredBytes >= 0 && this.isFresh) return file.write(bytes, at);
+        return this.#admit(length).then(() => file.write(bytes, at));
       },
     };
   }
 
-  readonly #onWritten = (): void => {
-    this.#failure = undefined;
-  };
-
-  readonly #onFailed = (error: Error): void => {
-    this.#options.onFailed(error);
-    this.#failure = "broken";
+  onWritten(hasFailed: boolean): void {
+    this.#failure = hasFailed ? "broken" : undefined;
     // The measurement shows whether the disk is merely full.
-    void this.measure();
-  };
+    if (hasFailed) void this.measure();
+  }
 
   async #admit(bytes: number): Promise<void> {
     await this.measure();
