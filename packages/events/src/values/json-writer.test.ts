@@ -3,7 +3,7 @@ import { Readable } from "node:stream";
 import { runInNewContext } from "node:vm";
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
-import { JsonWriter } from "./json-writer.js";
+import { JsonWriter } from "./json/writer.js";
 import { REPLACER, toBody } from "./user-values.js";
 
 const NAMES = ["a", "b", "", "7", "é", 'q"', "name", "message", "stack", "then", "toJSON", "cause", "__proto__"];

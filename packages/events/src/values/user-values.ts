@@ -6,7 +6,7 @@ import { setMaxListeners } from "node:events";
 import { Stream } from "node:stream";
 import { inspect, types } from "node:util";
 import { isThenable, MeshError } from "@meshwork/base";
-import { JsonWriter, type Replacer } from "./json-writer.js";
+import { JsonWriter, type Replacer } from "./json/writer.js";
 
 const MAX_SHOWN_CHARS = 120;
 const EMPTY = new Uint8Array(0);
