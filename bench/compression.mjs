@@ -1,14 +1,15 @@
 /**
  * Measures a keeper that sends its history in compressed frames, as it does to a distant reader. A keeper of this
- * version and a keeper of the version `beside` take turns. Their readers and writers run this version.
+ * version takes turns with keepers of the version `beside` and of the version that the goals name. Their readers and
+ * writers run this version.
  */
 import { Hosts } from "../tests/kit/node-hosts.mjs";
 import { cpuSeconds, mainThreadSeconds } from "./lib/proc.mjs";
 import { percentile, round } from "./lib/stats.mjs";
-import { hostOf, VERSION } from "./lib/versions.mjs";
+import { GOAL_BASE, hostOf, RELEASE, VERSION, versionOf } from "./lib/versions.mjs";
 
 export const title = "A keeper that compresses its history for a reader";
-export const options = { events: 100_000, rounds: 4, beside: "2699efa6" };
+export const options = { events: 100_000, rounds: 4, beside: RELEASE.commit };
 export const optionTypes = { beside: VERSION };
 
 /** Compressed sales at this rate fill a connection of about 25 Mbit/s. */
@@ -18,7 +19,8 @@ const LOAD = { topic: "orders", atOnce: 1, everyMs: 4 };
 export async function run({ options: { events, rounds, beside }, log }) {
   const hosts = new Hosts();
   try {
-    const sides = [await startSide(hosts, "this", events), await startSide(hosts, beside, events)];
+    const sides = [];
+    for (const version of ["this", beside, GOAL_BASE.commit]) sides.push(await startSide(hosts, version, events));
     // Round 0 only warms up the nodes' JIT compilers.
     for (let count = 0; count <= rounds; count++)
       for (const side of sides) {
@@ -30,13 +32,20 @@ export async function run({ options: { events, rounds, beside }, log }) {
       const listOf = (name) => rounds.map((figures) => Math.round(figures[name])).join(" ");
       log(`rounds of ${version}: ${listOf("eventsPerSecond")} events/s, p99 of ${listOf("appendP99Ms")} ms`);
     }
-    const [own, other] = sides.map(({ turns }) => summaryOf(turns));
+    const [own, other, base] = sides.map(({ turns }) => summaryOf(turns));
     return {
-      figures: { this: own, beside: other },
+      figures: { this: own, beside: other, base },
+      peers: { meshwork: versionOf(beside) },
       checks: [{ id: "the history is compressed", ok: own.bytesPerEvent < 100 }],
       goals: [
-        { id: `the JavaScript thread works ≤ 0.6 × as long as in ${beside}`, ok: own.threadNs <= 0.6 * other.threadNs },
-        { id: `an event takes no more bytes than in ${beside}`, ok: own.bytesPerEvent <= 1.01 * other.bytesPerEvent },
+        {
+          id: `the JavaScript thread works ≤ 0.6 × as long as in ${GOAL_BASE.commit}`,
+          ok: own.threadNs <= 0.6 * base.threadNs,
+        },
+        {
+          id: `an event takes no more bytes than in ${GOAL_BASE.commit}`,
+          ok: own.bytesPerEvent <= 1.01 * base.bytesPerEvent,
+        },
       ],
     };
   } finally {

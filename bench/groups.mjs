@@ -11,6 +11,7 @@ import { Hosts } from "../tests/kit/node-hosts.mjs";
 import { sleep } from "../tests/kit/wait.mjs";
 import { startDelayRelay } from "./lib/delay-relay.mjs";
 import { percentile, round } from "./lib/stats.mjs";
+import { GOAL_BASE, RELEASE } from "./lib/versions.mjs";
 
 export const title = "Events that a group shares among its workers";
 /**
@@ -19,7 +20,6 @@ export const title = "Events that a group shares among its workers";
  */
 export const options = { events: 100_000, workers: 2, rounds: 3, turnMs: 2_000 };
 
-export const RELEASE = { version: "0.5.0", commit: "2699efa6" };
 const PROGRAM = fileURLToPath(new URL("./lib/group-node.mjs", import.meta.url));
 const ROUND_TRIP_MS = 60;
 const POLL_MS = 20;
@@ -31,6 +31,7 @@ export async function run({ log, options: { events, workers, rounds, turnMs } })
   const checkouts = { meshwork: fileURLToPath(new URL("..", import.meta.url)) };
   if (hasCommit(RELEASE.commit)) checkouts.release = await packageOfCommit(RELEASE.commit);
   else skipped.push({ id: "release", reason: "needs the history of git" });
+  if (workers > 0 && hasCommit(GOAL_BASE.commit)) checkouts.base = await packageOfCommit(GOAL_BASE.commit);
   try {
     const entrants = [];
     const roundTripsMs = [];
@@ -40,6 +41,7 @@ export async function run({ log, options: { events, workers, rounds, turnMs } })
       await keeper.ask("fill", { events });
       const near = await Promise.all(Array.from({ length: workers }, () => start("worker", { seeds: [keeper.seed] })));
       if (workers > 0) entrants.push({ side, row: "near", nodes: near, work: { parallel: 64 }, rates: [] });
+      if (side === "base") continue;
       const [, id, port] = /^(\w+)@.*:(\d+)$/.exec(keeper.seed);
       const relay = await startDelayRelay(Number(port), ROUND_TRIP_MS / 2).catch((error) => {
         skipped.push({ id: `a distant worker of ${side}`, reason: `needs the address ::1 (${error.code})` });
@@ -96,17 +98,18 @@ function judge(entrants, workers, roundTripsMs) {
   const all = {
     perSecond: medianOf("meshwork", "near"),
     releasePerSecond: medianOf("release", "near"),
+    basePerSecond: medianOf("base", "near"),
     workers,
     farPerSecond: medianOf("meshwork", "far"),
     releaseFarPerSecond: medianOf("release", "far"),
     roundTripMs: roundTripsMs.length > 0 ? round(Math.min(...roundTripsMs), 1) : undefined,
   };
-  const { perSecond, releasePerSecond, farPerSecond, roundTripMs } = all;
+  const { perSecond, basePerSecond, farPerSecond, roundTripMs } = all;
   const goals = [
     perSecond !== undefined && { id: "a group shares ≥ 10,000 events/s", ok: perSecond >= 10_000 },
-    releasePerSecond !== undefined && {
-      id: "nearby workers reach ≥ 0.95 × the release",
-      ok: perSecond >= 0.95 * releasePerSecond,
+    basePerSecond !== undefined && {
+      id: `nearby workers reach ≥ 0.95 × ${GOAL_BASE.version}`,
+      ok: perSecond >= 0.95 * basePerSecond,
     },
     farPerSecond !== undefined && {
       id: `a worker with default options finishes ≥ 2,000 events/s at a round trip of ${ROUND_TRIP_MS} ms`,

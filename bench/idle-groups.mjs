@@ -6,7 +6,8 @@ import { fileURLToPath } from "node:url";
 import { hasCommit, packageOfCommit } from "../tests/kit/earlier-version.mjs";
 import { Hosts } from "../tests/kit/node-hosts.mjs";
 import { sleep } from "../tests/kit/wait.mjs";
-import { RELEASE, startProcess } from "./groups.mjs";
+import { startProcess } from "./groups.mjs";
+import { GOAL_BASE, RELEASE } from "./lib/versions.mjs";
 
 export const title = "The memory of an idle group at its keeper";
 /** Many tiny events are expensive, because each decoded event is far larger than its bytes. */
@@ -21,14 +22,18 @@ export async function run({ log, options }) {
   const own = await measure(fileURLToPath(new URL("..", import.meta.url)), options);
   log(`this version holds ${own.held} kB for each group`);
   const release = hasRelease ? await measure(await packageOfCommit(RELEASE.commit), options) : undefined;
+  const base = hasCommit(GOAL_BASE.commit)
+    ? await measure(await packageOfCommit(GOAL_BASE.commit), options)
+    : undefined;
   return {
     figures: {
       ...{ heldKB: own.held, residentKB: own.rss },
       ...(release && { releaseHeldKB: release.held, releaseResidentKB: release.rss }),
+      ...(base && { baseHeldKB: base.held }),
     },
     checks: [{ id: `an idle group holds ≤ ${GOAL_KB} kB`, ok: own.held <= GOAL_KB }],
-    goals: release
-      ? [{ id: "an idle group holds ≤ a quarter of the release's", ok: own.held <= release.held / 4 }]
+    goals: base
+      ? [{ id: `an idle group holds ≤ a quarter of ${GOAL_BASE.version}'s`, ok: own.held <= base.held / 4 }]
       : [],
     skipped: hasRelease ? [] : [{ id: "release", reason: "needs the history of git" }],
     peers: release && { meshwork: RELEASE.version },

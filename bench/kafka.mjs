@@ -6,24 +6,24 @@
  * Java. A peer may also be the absolute path of another built checkout.
  *
  * In the rows that begin with `port-`, Kafka's Java client also works with a node's Kafka port. These rows need Java
- * even with `--peers none`.
+ * even with `--peers none`. Kafka does not run the rows of irregular JSON, which therefore need no Java.
  */
 import { isAbsolute } from "node:path";
 import { fileURLToPath } from "node:url";
 import { hasCommit, packageOfCommit } from "../tests/kit/earlier-version.mjs";
 import { hasJava, SETUPS, startKafka } from "./lib/kafka/brokers.mjs";
-import { checksOf, figuresOf, goalsOf, OWN, PORT } from "./lib/kafka/figures.mjs";
+import { checksOf, figuresOf, goalsOf, hasGoalAgainstBase, OWN, PORT } from "./lib/kafka/figures.mjs";
 import { startNodes } from "./lib/kafka/nodes.mjs";
 import { portOf } from "./lib/kafka/port.mjs";
 import { ROWS, STAGES } from "./lib/kafka/rows.mjs";
 import { takeTurns } from "./lib/turns.mjs";
+import { GOAL_BASE, RELEASE } from "./lib/versions.mjs";
 
 export { tableOf } from "./lib/kafka/figures.mjs";
 
 const CHECKOUT = fileURLToPath(new URL("..", import.meta.url));
-const RELEASE = { version: "0.5.0", commit: "2699efa6" };
 const ROW_IDS = ROWS.map(({ id }) => id);
-const PEERS = ["release", ...Object.keys(SETUPS)];
+const PEERS = ["release", GOAL_BASE.version, ...Object.keys(SETUPS)];
 
 export const title = "Many events at once, beside Kafka (each write is on disk before it is confirmed)";
 /**
@@ -56,17 +56,24 @@ export async function run({ log, options: { rows: rowIds, peers: peerIds, ...pla
   const join = (program, ...lists) => {
     for (const list of [programs, ...lists]) list.push(program);
   };
+  const checkoutOf = async (id, { commit }) => {
+    if (!peerIds.includes(id)) return undefined;
+    if (hasCommit(commit)) return packageOfCommit(commit);
+    skipped.push({ id, reason: "needs the history of git" });
+  };
   try {
+    const release = await checkoutOf("release", RELEASE);
+    if (release) peers.meshwork = RELEASE.version;
     if (stages.some(({ isOfPort }) => !isOfPort)) {
       join(await startNodes(OWN, CHECKOUT), ofLibrary);
       for (const checkout of peerIds.filter(isAbsolute)) join(await startNodes(checkout, checkout), ofLibrary);
-      if (peerIds.includes("release") && hasCommit(RELEASE.commit)) {
-        join(await startNodes("release", await packageOfCommit(RELEASE.commit)), ofLibrary);
-        peers.meshwork = RELEASE.version;
-      } else if (peerIds.includes("release")) skipped.push({ id: "release", reason: "needs the history of git" });
+      if (release) join(await startNodes("release", release), ofLibrary);
+      const needsBase = stages.some(({ rows }) => rows.some(hasGoalAgainstBase));
+      const base = needsBase && (await checkoutOf(GOAL_BASE.version, GOAL_BASE));
+      if (base) join(await startNodes(GOAL_BASE.version, base, hasGoalAgainstBase), ofLibrary);
     }
     if (stages.some(({ isOfPort }) => isOfPort)) {
-      if (hasJava()) join(portOf(CHECKOUT), ofPort);
+      if (hasJava()) join(portOf(CHECKOUT, release), ofPort);
       else skipped.push({ id: PORT, reason: "needs Java 17 and Maven" });
     }
     const setups = peerIds.filter((id) => id in SETUPS);

@@ -11,14 +11,14 @@ import { CHILD_ENV, Hosts } from "../tests/kit/node-hosts.mjs";
 import { sleep } from "../tests/kit/wait.mjs";
 import { cpuSeconds } from "./lib/proc.mjs";
 import { round } from "./lib/stats.mjs";
-import { VERSION } from "./lib/versions.mjs";
+import { RELEASE, VERSION, versionOf } from "./lib/versions.mjs";
 
 export const title = "The memory of a keeper that compacts many keys, or has many topics";
 /**
  * `keys: 0` and `topics: 0` leave out a measurement, and `beside: "this"` leaves out the other version. `keepers: 2`
  * also measures the keeper after a restart, and a second keeper that copies all its topics.
  */
-export const options = { keys: 100_000, rounds: 3, topics: 2_000, keepers: 1, restSeconds: 45, beside: "2699efa6" };
+export const options = { keys: 100_000, rounds: 3, topics: 2_000, keepers: 1, restSeconds: 45, beside: RELEASE.commit };
 export const optionTypes = { beside: VERSION };
 
 const PROGRAM = fileURLToPath(new URL("./lib/memory-node.mjs", import.meta.url));
@@ -49,6 +49,7 @@ export async function run({ options, log }) {
   const keepers = ["topics", "restarted", "second"].filter((name) => name in own);
   return {
     figures,
+    peers: { meshwork: versionOf(beside) },
     checks: keepers.map((name) => ({ id: `the keeper has all topics (${name})`, ok: own[name].count === topics })),
     goals: [
       ...shapes.map((shape) => ({

@@ -19,7 +19,8 @@
  * @property {number[]} rates The events a second in each round.
  * @property {number} perSecond The median of the rates.
  * @property {{ client: number, server: number }} cpuUs The CPU time for each event, over all rounds.
- * @property {number} [compilerShare] The share of that CPU time that Java's compilers have used.
+ * @property {{ client: number, server: number }[]} cpuUsOfRounds
+ * @property {number} [compilerShare] The share of the CPU time that Java's compilers have used.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { cpuSeconds, threadSeconds } from "./proc.mjs";
@@ -110,9 +111,10 @@ async function settle(pids) {
 
 /** @returns {Result} */
 function resultOf({ side, name, way, isJava }, turns) {
-  const perEvent = (field) => round((totalOf(turns, field) * 1e6) / totalOf(turns, "events"), 2);
+  const perEvent = (some, field) => round((totalOf(some, field) * 1e6) / totalOf(some, "events"), 2);
+  const cpuUsOf = (some) => ({ client: perEvent(some, "clientS"), server: perEvent(some, "serverS") });
   const rates = turns.map(({ events, ms }) => Math.round((events * 1_000) / ms));
-  const cpuUs = { client: perEvent("clientS"), server: perEvent("serverS") };
+  const [cpuUs, cpuUsOfRounds] = [cpuUsOf(turns), turns.map((each) => cpuUsOf([each]))];
   const compilerShare = isJava ? round(compilerShareOf(turns), 2) : undefined;
-  return { side, name, way, rates, perSecond: percentile(rates, 0.5), cpuUs, compilerShare };
+  return { side, name, way, rates, perSecond: percentile(rates, 0.5), cpuUs, cpuUsOfRounds, compilerShare };
 }

@@ -1,6 +1,6 @@
 /**
  * The labels of docs/reference/measurements.md. A row has a label, a template for `filledIn`, and the paths of its
- * figures in the benchmark's report.
+ * figures in the benchmark's report. `{release}` stands for the version of meshwork beside which the benchmark ran.
  *
  * @typedef {[label: string, template: string, ...paths: string[]]} Row
  * @typedef {{ title: string, setup?: string, rows: Row[], details?: Details }} Table
@@ -99,9 +99,9 @@ export const SECTIONS = {
       title: "Groups",
       rows: [
         ["throughput of a group with two workers", "% events/s", "perSecond"],
-        ["the same with version 0.5.0", "% events/s", "releasePerSecond"],
+        ["the same with version {release}", "% events/s", "releasePerSecond"],
         ["one worker with default options, at a round trip of 60 ms", "% events/s", "farPerSecond"],
-        ["the same distant worker with version 0.5.0", "% events/s", "releaseFarPerSecond"],
+        ["the same distant worker with version {release}", "% events/s", "releaseFarPerSecond"],
       ],
     },
     delays: {
@@ -121,14 +121,14 @@ export const SECTIONS = {
       title: "Idle groups",
       rows: [
         ["memory that a keeper holds for an idle group, after garbage collection", "% kB", "heldKB"],
-        ["the same with version 0.5.0", "% kB", "releaseHeldKB"],
+        ["the same with version {release}", "% kB", "releaseHeldKB"],
         ["growth of the keeper's resident memory for each idle group", "% kB", "residentKB"],
-        ["the same growth with version 0.5.0", "% kB", "releaseResidentKB"],
+        ["the same growth with version {release}", "% kB", "releaseResidentKB"],
       ],
     },
     memory: {
       title: "A keeper's memory",
-      setup: "Each row shows this version and then version 0.5.0. For the compaction, a writer gives 100,000 keys three values each, and then pushes this backlog to a new keeper. For the topics, five writers append one event to each of 2,000 topics. The memory of a topic is the growth of the keeper's process since its start, divided by its topics.",
+      setup: "Each row shows this version and then version {release}. For the compaction, a writer gives 100,000 keys three values each, and then pushes this backlog to a new keeper. For the topics, five writers append one event to each of 2,000 topics. The memory of a topic is the growth of the keeper's process since its start, divided by its topics.",
       rows: [
         ["peak resident memory while compacting keys that were written in bulk", "% MB; %2 MB", "this.bulk.peakMB", "beside.bulk.peakMB"],
         ["the same with one batch for each value", "% MB; %2 MB", "this.single.peakMB", "beside.single.peakMB"],
@@ -477,8 +477,7 @@ export const TARGETS = {
   "a keeper with 10 × the restarts (start until a read answers, ms): a cost grows at most by the factor 2":
     "a keeper's start takes at most twice as long if its writers have restarted ten times as often",
   "a speaker's CPU with 100 meshes ≤ 0.003 core": "a speaker in a backbone of 100 meshes uses at most 0.003 core",
-  "nearby workers reach ≥ 0.95 × the release":
-    "workers on the keeper's machine reach 0.95 times the rate of version 0.5.0",
+  "nearby workers reach ≥ 0.95 × 0.5.0": "workers on the keeper's machine reach 0.95 times the rate of version 0.5.0",
   "18 nodes, page open: console ≤ 0.03 core": "the console of 18 nodes uses at most 0.03 core while its page is open",
   "1000 members: first view ≤ 1.5 s": "the console's page shows 1,000 members within 1.5 s",
   "an event of one of many sensors ≤ 0.6 × 957e41d9":

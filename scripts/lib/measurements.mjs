@@ -44,7 +44,7 @@ export function measurementsPage({ node, machine, measured }, networks) {
       "",
       ...Object.entries(tables)
         .filter(([name]) => name in measured)
-        .flatMap(([name, table]) => tableLines(name, table, measured[name].figures)),
+        .flatMap(([name, table]) => tableLines(name, table, measured[name])),
     ]),
     ...networks,
     "",
@@ -65,10 +65,10 @@ export function measurementsPage({ node, machine, measured }, networks) {
 /**
  * @param {string} name
  * @param {import("./measurement-labels.mjs").Table} table
- * @param {object} figures
+ * @param {{ figures: object, peers?: Record<string, string> }} run
  * @returns {string[]}
  */
-function tableLines(name, { title, setup, rows, details }, figures) {
+function tableLines(name, { title, setup, rows, details }, { figures, peers }) {
   return [
     `### ${title}`,
     ...(setup === undefined ? [] : [setup]),
@@ -82,8 +82,10 @@ function tableLines(name, { title, setup, rows, details }, figures) {
       .map(([label, template, ...paths]) => `| ${label} | ${filledIn(template, paths, figures)} |`),
     "",
     ...(details?.(figures, twoDigits) ?? []),
-  ];
+  ].map((line) => withRelease(line, peers));
 }
+
+const withRelease = (label, peers) => label.replaceAll("{release}", peers?.meshwork);
 
 /**
  * Describes, for each benchmark, how the other systems in the comparison are configured. A description may be a
@@ -171,7 +173,9 @@ function sourceLines(sources) {
 
 function missedLines(measured) {
   const missed = (name, kind, list = []) =>
-    limitsOf(list.filter(({ ok }) => !ok)).map((limit) => `| \`${name}\` | ${kind} | ${limit} |`);
+    limitsOf(list.filter(({ ok }) => !ok)).map(
+      (limit) => `| \`${name}\` | ${kind} | ${withRelease(limit, measured[name].peers)} |`,
+    );
   const rows = Object.entries(measured).flatMap(([name, { checks, goals }]) => [
     ...missed(name, "limit", checks),
     ...missed(name, "goal", goals),

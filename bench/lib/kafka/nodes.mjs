@@ -32,16 +32,17 @@ export async function closeHosts(hosts) {
 /**
  * @param {string} side The name of this version in the figures.
  * @param {string} checkout The directory of a built checkout.
+ * @param {(row: import("./rows.mjs").Row) => boolean} [takesPart] Selects the rows that this version runs.
  * @returns {Promise<import("./rows.mjs").Program>}
  */
-export async function startNodes(side, checkout) {
+export async function startNodes(side, checkout, takesPart = () => true) {
   const [writer, keeper] = await Promise.all([startHost(checkout, PLAIN_ENV), startHost(checkout)]);
   let directory;
   return {
     async beginStage({ kind, rows }) {
       directory = temporaryDirectory();
       const start = (host, type, more) =>
-        ask(host, "start", { options: { mesh: "bench", type, dataDir: join(directory, type), ...more } });
+        ask(host, "start", { kind, options: { mesh: "bench", type, dataDir: join(directory, type), ...more } });
       const { result: seed } = await start(keeper, "keeper", { keep: ["sales", "single"] });
       await start(writer, "till", { seeds: [seed] });
       let stored = 0;
@@ -50,7 +51,7 @@ export async function startNodes(side, checkout) {
         if (work === "appendAllWithCopy") stored += events;
         return { events, ms };
       };
-      return rows.map(({ name, work }) => ({
+      return rows.filter(takesPart).map(({ name, work }) => ({
         side,
         name,
         clientPid: writer.pid,

@@ -2,7 +2,7 @@
  * The measurements of ../../kafka.mjs. Rows that use the same kind of events form a stage. The data of a stage is
  * deleted before the next stage begins.
  *
- * @typedef {"bytes" | "json" | "keys" | "json-keys"} Kind
+ * @typedef {"bytes" | "json" | "keys" | "json-keys" | "json-irregular" | "json-unique"} Kind
  *
  * @typedef {object} Row
  * @property {string} id The word that selects the row in `--rows`.
@@ -31,6 +31,9 @@ const bothDirections = (kind, title) => ({
   ],
 });
 
+/** @returns {Stage} */
+const withoutKafka = ({ kind, rows }) => ({ kind, rows: rows.map(({ id, name, work }) => row(id, name, work)) });
+
 /** @type {Stage[]} */
 export const STAGES = [
   {
@@ -45,6 +48,8 @@ export const STAGES = [
   bothDirections("json", "JSON"),
   bothDirections("keys", "keys"),
   bothDirections("json-keys", "JSON and keys"),
+  withoutKafka(bothDirections("json-irregular", "irregular JSON")),
+  withoutKafka(bothDirections("json-unique", "JSON with unique names")),
   {
     // In these rows, Kafka's client also works with the Kafka port of a node (port.mjs).
     isOfPort: true,

@@ -5,7 +5,7 @@ const LETTERS = "abcdefghijklmnopqrstuvwxyz";
 
 let randomState = 1;
 /** Returns the same numbers in every process, so that all programs write the same events. */
-function randomBelow(limit) {
+export function randomBelow(limit) {
   randomState = (Math.imul(randomState, 1_103_515_245) + 12_345) >>> 0;
   return (randomState >>> 8) % limit;
 }
