@@ -79,6 +79,7 @@ const PAST_CAPS: Readonly<Record<string, number>> = {
   /** The limit for the number of meshes that a backbone has announced to a node. */
   vouchedMeshes: 1_000,
   rulesDocuments: 17_409,
+  jsonShapeFields: 512,
   rulesPulls: 4,
   rulesPushes: 16,
   rulesPeersAsked: 64,

@@ -4,7 +4,7 @@ import { runInNewContext } from "node:vm";
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { JsonWriter } from "./json/writer.js";
-import { REPLACER, toBody } from "./user-values.js";
+import { toBody, withContent } from "./user-values.js";
 
 const NAMES = ["a", "b", "", "7", "é", 'q"', "name", "message", "stack", "then", "toJSON", "cause", "__proto__"];
 const TEXTS = [
@@ -96,11 +96,25 @@ function outcomeOf(write: () => string | undefined) {
   }
 }
 
-test("the writer gives the same bytes and the same refusals as JSON.stringify", () => {
-  const writer = new JsonWriter(REPLACER);
+/** Returns a writer that has generated code for the names of the random values. */
+function trainedWriter(): JsonWriter {
+  const writer = new JsonWriter(withContent);
+  const names = ["a", "b", "name", "message", "cause", "stack", "then", "toJSON"];
+  const objects = names.map((_, at) => Object.fromEntries(names.slice(at).map((name) => [name, [{ a: 1, b: 1 }]])));
+  const bodies = [...objects, [objects[0]]].map((value) => Buffer.from(JSON.stringify(value)));
+  for (let count = 0; count < 66_000; count++) writer.learner.observe(bodies[count % bodies.length]!);
+  expect(writer.learner.size).toBeGreaterThan(100);
+  return writer;
+}
+
+test.each([
+  ["without", () => new JsonWriter(withContent)],
+  ["with", trainedWriter],
+])("%s generated code, the writer gives the same bytes and refusals as JSON.stringify", (_, createWriter) => {
+  const writer = createWriter();
   let refused = 0;
   for (let seed = 1; seed <= 1_500; seed++) {
-    const expected = outcomeOf(() => JSON.stringify(randomValue(new Random(seed)), REPLACER.replace));
+    const expected = outcomeOf(() => JSON.stringify(randomValue(new Random(seed)), withContent));
     const found = outcomeOf(() => {
       const bytes = writer.write(randomValue(new Random(seed)));
       return bytes && Buffer.from(bytes).toString();

@@ -6,7 +6,9 @@ import { setMaxListeners } from "node:events";
 import { Stream } from "node:stream";
 import { inspect, types } from "node:util";
 import { isThenable, MeshError } from "@meshwork/base";
-import { JsonWriter, type Replacer } from "./json/writer.js";
+import { JsonParser } from "./json/parser.js";
+import { isErrorLike } from "./json/plain-parts.js";
+import { JsonWriter } from "./json/writer.js";
 
 const MAX_SHOWN_CHARS = 120;
 const EMPTY = new Uint8Array(0);
@@ -61,16 +63,6 @@ export function asError(thrown: unknown): Error {
   return isErrorLike(thrown) ? thrown : new Error(textOf(thrown));
 }
 
-/** Unlike `instanceof`, this also recognises errors from other JavaScript contexts, such as `vm`. */
-function isErrorLike(thrown: unknown): thrown is Error {
-  try {
-    const { message, name, stack } = thrown as { message?: unknown; name?: unknown; stack?: unknown };
-    return typeof message === "string" && typeof name === "string" && typeof stack === "string";
-  } catch {
-    return false;
-  }
-}
-
 /**
  * Returns the bytes of a body: strings and bytes as they are, and any other value as JSON. If JSON cannot express the
  * value, the function returns a string for an error message instead. That string completes the sentence "the body is
@@ -83,12 +75,11 @@ export function toBody(value: unknown): Uint8Array | string {
   return typeof json === "string" ? json : json.slice();
 }
 
-/** This is exported so that tests can compare the writer with `JSON.stringify`. */
-export const REPLACER: Replacer = {
-  replace: withContent,
-  keeps: (part) => !isThenable(part) && !isErrorLike(part) && !(part instanceof Stream),
-};
-const jsonWriter = new JsonWriter(REPLACER);
+const jsonWriter = new JsonWriter(withContent);
+const jsonParser = new JsonParser();
+
+/** Returns the number of fields and arrays for which this process has generated JSON code. */
+export const jsonShapeFields = (): number => jsonWriter.learner.size + jsonParser.learner.size;
 
 /** Like `toBody` for a value that becomes JSON, but the next call of either function overwrites the returned bytes. */
 export function borrowedJson(value: unknown): Uint8Array | string {
@@ -107,7 +98,7 @@ export function borrowedJson(value: unknown): Uint8Array | string {
  * `JSON.stringify` calls this function for each part of a value, after `toJSON`. Without it, JSON would write errors
  * without their message, and `{}` for a promise, a map or a blob.
  */
-function withContent(name: string, part: unknown): unknown {
+export function withContent(name: string, part: unknown): unknown {
   if (typeof part !== "object" || part === null) return part;
   if (isThenable(part)) throw new TypeError(`${name && `${name} is a promise: `}did you forget await?`);
   if (isErrorLike(part)) {
@@ -146,7 +137,7 @@ export const kindOf = (value: unknown): string => Object.prototype.toString.call
 function jsonOf(body: Uint8Array): unknown {
   if (body.length === 0) return null;
   try {
-    return JSON.parse(decoder.decode(body));
+    return jsonParser.parse(body);
   } catch (error) {
     throw new MeshError("MESH_E_BAD_ARGUMENT", `the body is not JSON (${textOf(error)})`, { cause: error });
   }
@@ -176,10 +167,21 @@ export function toBytes(value: unknown): Uint8Array | undefined {
   if (typeof value === "string") return encoder.encode(value);
   if (value instanceof Uint8Array) return value;
   if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
+  // Fast path: most values have no `byteLength`, which saves them a call into Node.js.
+  if (typeof value === "object" && !mayBeBuffer(value)) return undefined;
   if (types.isAnyArrayBuffer(value)) return new Uint8Array(value);
   if (typeof value === "number" || typeof value === "bigint" || typeof value === "boolean")
     return encoder.encode(String(value));
   return undefined;
+}
+
+function mayBeBuffer(value: object): boolean {
+  try {
+    return "byteLength" in value;
+  } catch {
+    // Only a proxy can throw here.
+    return false;
+  }
 }
 
 /**

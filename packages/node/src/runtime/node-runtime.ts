@@ -9,7 +9,7 @@
 import type { Duplex } from "node:stream";
 import { allSettled, MeshError, problemListOf } from "@meshwork/base";
 import type { Events } from "@meshwork/events";
-import { checkedSignal, codeOf, describe, textOf } from "@meshwork/events/values";
+import { checkedSignal, codeOf, describe, jsonShapeFields, textOf } from "@meshwork/events/values";
 import { type ClientAddress, type DirectoryEntry, parseSeedList, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { ATTR, SPAN } from "@meshwork/telemetry";
 import { StreamTag, type TransportEvent } from "@meshwork/transport";
@@ -643,6 +643,7 @@ export class NodeRuntime implements MeshNode, PartRuntime {
         ...this.#streams.sizes(),
         ...this.#pubsub.sizes(),
         ...this.events.sizes(),
+        jsonShapeFields: jsonShapeFields(),
         ...this.#components.bucket?.sizes?.(),
         ...this.#remote.sizes(),
         ...(this.#leaf ?? this.#leaves).sizes(),
