@@ -5,7 +5,7 @@
 
 import { defined, MeshError } from "@meshwork/base";
 import { awaitHandover, type MeshNode } from "@meshwork/node";
-import { runtimeOf } from "@meshwork/node/parts";
+import { runtimeOf, settingsOf } from "@meshwork/node/parts";
 import { startNodeWith } from "../control/start-node.js";
 import { behave } from "../demo/index.js";
 import { FILE_OPERATION, inbox } from "../inbox/inbox.js";
@@ -20,6 +20,7 @@ import type { Io } from "../terminal/io.js";
 import { pairs } from "../terminal/table.js";
 import type { Plan } from "./plan.js";
 import { type ProcessSettings, processSettings } from "./process-settings.js";
+import { hasLightWork, saveMemoryUntilBusy } from "./small-memory.js";
 
 /** The transport reads these variables directly from `process.env`, because they apply to all nodes in the process. */
 const OF_PROCESS = ["MESH_IROH_BINDING", "MESH_QUICK_MESSAGES"];
@@ -49,7 +50,10 @@ export async function runNode(context: CommandContext, plan: Plan, isJson: boole
   });
   addHandlers(node, settings, io);
   printReady(context, node, io, isJson);
+  // V8 refuses code caches once its flags have changed, also those of Node.js itself, so this comes after the start.
+  const stopWatching = hasLightWork(settingsOf(settings.options, io.env)) ? saveMemoryUntilBusy() : undefined;
   await node.closed;
+  stopWatching?.();
   if (node.failure !== undefined) throw node.failure;
 }
 
