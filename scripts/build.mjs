@@ -3,6 +3,7 @@
  * - libraries and declarations with `tsc -b`
  * - the bundles of packages/meshwork with esbuild (a bundled node process starts in a third of the time and needs half
  *   the memory)
+ * - the scripts from which `mesh node` runs, and their code cache
  * - the dashboard with Vite
  * - the examples with tsc
  *
@@ -14,16 +15,30 @@
  */
 import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { placePrebuiltLibrary } from "./lib/native-library.mjs";
+import { writeNodeScripts } from "./lib/node-scripts.mjs";
 import { workspaceSources } from "./lib/workspace-sources.mjs";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "..");
 const stamps = join(root, "out", "build");
 const force = process.argv.includes("--force");
 const bundleDir = join(root, "packages", "meshwork", "dist");
+const START_SCRIPT = join(bundleDir, "scripts", "start.js");
+const CODE_CACHE = `${START_SCRIPT}.cache`;
+const CACHE_WRITER = join(root, "scripts/lib/write-code-cache.mjs");
 const TSC = join(root, "node_modules/typescript-native/bin/tsc");
 /** The programs in the bundle, each with its source file. */
 const ENTRIES = {
@@ -32,6 +47,7 @@ const ENTRIES = {
   chaos: "meshwork/src/chaos.ts",
   cli: "meshwork/src/main.ts",
   commands: "meshwork/src/commands.ts",
+  "script-loader": "meshwork/src/script-loader.ts",
   "node-process": "testbed/src/node-process.ts",
   "inline-process": "testbed/src/inline-process.ts",
   "console-process": "testbed/src/console-process.ts",
@@ -53,7 +69,7 @@ const startedAt = performance.now();
 try {
   mkdirSync(stamps, { recursive: true });
   await Promise.all([
-    stage("bundle", bundleInputs, () => Object.keys(ENTRIES).map((name) => join(bundleDir, `${name}.js`)), bundle),
+    stage("bundle", bundleInputs, bundleOutputs, bundle),
     stage("page", pageInputs, () => [join(root, "packages/dashboard/dist/index.html")], page),
   ]);
   if (!process.argv.includes("--programs")) {
@@ -62,6 +78,7 @@ try {
   }
   const outdated = placePrebuiltLibrary();
   if (outdated !== undefined) note(outdated);
+  await stage("cache", cacheInputs, () => [CODE_CACHE], codeCache);
   note(`built in ${seconds(startedAt)}`);
 } catch (error) {
   process.stderr.write(`${error instanceof BuildError ? error.message : (error.stack ?? error)}\n`);
@@ -117,10 +134,14 @@ async function compile() {
 function bundleInputs() {
   const listed = readStamp(join(stamps, "bundle.inputs"));
   const inputs = listed === undefined ? [] : JSON.parse(listed).map((path) => join(root, path));
-  const tools = [import.meta.url, new URL("./lib/workspace-sources.mjs", import.meta.url)].map((url) =>
-    fileURLToPath(url),
+  const tools = ["build.mjs", "lib/workspace-sources.mjs", "lib/node-scripts.mjs"].map((path) =>
+    join(root, "scripts", path),
   );
   return [...filesIn(join(root, "packages/meshwork/src"), isSource), ...inputs, ...tools];
+}
+
+function bundleOutputs() {
+  return [...Object.keys(ENTRIES).map((name) => join(bundleDir, `${name}.js`)), START_SCRIPT];
 }
 
 async function bundle() {
@@ -162,6 +183,7 @@ async function bundle() {
     throw new BuildError(`esbuild failed:\n  ${lines.slice(0, 20).join("\n  ")}`);
   }
   markComputedImports(metafile);
+  writeNodeScripts(root, metafile);
   const inputs = Object.keys(metafile.inputs).filter((path) => !path.includes(":") && existsSync(join(root, path)));
   writeFileSync(join(stamps, "bundle.inputs"), JSON.stringify(inputs));
   writeFileSync(join(stamps, "bundle.meta.json"), JSON.stringify(metafile));
@@ -177,6 +199,30 @@ function markComputedImports({ outputs }) {
   const marked = code.replace(/\bimport\((?=\s*\w+\s*\))/g, "import(/* webpackIgnore: true */ /* @vite-ignore */");
   if (marked === code) throw new BuildError(`${file} has no import with a computed path`);
   writeFileSync(join(root, file), marked);
+}
+
+// The following functions form the build stage for the code cache, which fits only the Node.js that runs the build.
+
+function cacheInputs() {
+  return [START_SCRIPT, CACHE_WRITER, process.execPath];
+}
+
+async function codeCache() {
+  rmSync(CODE_CACHE, { force: true });
+  const directory = mkdtempSync(join(tmpdir(), "meshwork-"));
+  // The node must see neither the user's settings and nodes, nor V8's flags in NODE_OPTIONS.
+  const env = {
+    HOME: directory,
+    USERPROFILE: directory,
+    TMPDIR: directory,
+    MESH_CONFIG: "off",
+    LD_LIBRARY_PATH: process.env.LD_LIBRARY_PATH,
+  };
+  try {
+    await run("writing the code cache", [CACHE_WRITER, CODE_CACHE], directory, env);
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
 }
 
 // The following functions form the build stage for the console's web page.
@@ -271,14 +317,15 @@ function readStamp(path) {
 }
 
 /** Runs a Node.js script, and prints its output only if the script fails. */
-function run(label, args, directory = ".") {
-  const environment = { ...process.env };
+function run(label, args, directory = ".", env = process.env) {
+  const cwd = resolve(root, directory);
+  const environment = { ...env };
   delete environment.NODE_ENV;
   delete environment.FORCE_COLOR;
   environment.NO_COLOR = "1";
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, args, {
-      cwd: join(root, directory),
+      cwd,
       env: environment,
       stdio: ["ignore", "pipe", "pipe"],
     });

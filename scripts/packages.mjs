@@ -36,6 +36,9 @@ const NEEDED = [
   "dist/index.js",
   "dist/index.d.ts",
   "dist/cli.js",
+  "dist/script-loader.js",
+  "dist/scripts/start.js",
+  "dist/scripts/start.js.cache",
   "dist/node-process.js",
   "dist/watchdog-process.js",
 ];

@@ -66,7 +66,10 @@ test("`mesh node` loads nothing of the packages that launch, harm or simulate cl
     });
     const { result } = JSON.parse(readFileSync(join(coverage, readdirSync(coverage)[0]!), "utf8"));
     const files: URL[] = result.flatMap(({ url }: { url: string }) => (url.startsWith("file:") ? new URL(url) : []));
-    const sources = sourcesOf(files.map((file) => relative(ROOT, fileURLToPath(file))));
+    // A script has the name of its module, and `start.js` holds many modules.
+    const modules = files.map((file) => relative(ROOT, fileURLToPath(file)).replace("/scripts/", "/chunks/"));
+    const started = readFileSync(join(ROOT, DIST, "scripts/start.js"), "utf8").match(/chunks\/[\w-]+\.js(?=":)/g) ?? [];
+    const sources = sourcesOf([...modules, ...started.map((name) => `${DIST}/${name}`)]);
     return [...new Set(sources.flatMap((path) => /^packages\/(\w+)\//.exec(path)?.[1] ?? []))];
   };
   const ofNode = loadedBy("node", "--mesh", "shop", "--type", "till", "--http", "0", "--mqtt", "0", "--check");

@@ -2,6 +2,7 @@
 /**
  * The `mesh` command. This file is checked in as plain JavaScript, so that it runs in a fresh clone and can tell the
  * user to build first. The command's implementation is in `dist/cli.js`, which `npm run build` creates from `src/`.
+ * `mesh node` runs the same code as scripts, which start faster.
  */
 import { existsSync } from "node:fs";
 import { constants } from "node:os";
@@ -24,6 +25,9 @@ if (major < 20 || (major === 20 && minor < 19)) {
 } else if (!existsSync(fileURLToPath(cli))) {
   process.stderr.write("meshwork is not built: run npm run build\n");
   process.exitCode = 1;
+} else if (process.argv[2] === "node") {
+  const { ScriptLoader } = await import(new URL("script-loader.js", cli).href);
+  await new ScriptLoader().run();
 } else {
   await import(cli.href);
 }
