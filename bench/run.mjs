@@ -46,6 +46,7 @@ const LONG = [
   "parquet",
   "parts",
   "relay",
+  "service",
   "sink",
   "sites",
   "strangers",

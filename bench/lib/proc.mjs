@@ -4,6 +4,7 @@
  */
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
+import { attempt } from "@meshwork/base";
 
 const TICKS_PER_SECOND = Number(execFileSync("getconf", ["CLK_TCK"], { encoding: "utf8" }));
 
@@ -46,4 +47,15 @@ export function bytesRead(pid) {
 /** Returns the CPU time of the process's first thread, which runs the JavaScript of a Node.js program. */
 export function mainThreadSeconds(pid) {
   return Number(readFileSync(`/proc/${pid}/task/${pid}/schedstat`, "utf8").split(" ")[0]) / 1e9;
+}
+
+/** Like `cpuSeconds`, but not rounded to the kernel's ticks. It leaves out the threads that have ended. */
+export function exactCpuSeconds(pid) {
+  const nsOf = (thread) => attempt(() => readFileSync(`/proc/${pid}/task/${thread}/schedstat`, "utf8").split(" ")[0]);
+  return readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => sum + Number(nsOf(thread) ?? 0), 0) / 1e9;
+}
+
+/** Returns the highest resident memory that the process has had, in millions of bytes. */
+export function peakRssMB(pid) {
+  return (/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))[1] * 1_024) / 1e6;
 }

@@ -8,6 +8,7 @@
  */
 import { KAFKA_TARGETS, kafkaDetails } from "./kafka-labels.mjs";
 import { OUTAGE } from "./outage-table.mjs";
+import { SERVICE } from "./service-table.mjs";
 
 /**
  * Returns a table row for the benchmark `age`, which measures how a node's costs grow with its history. The row shows
@@ -342,6 +343,7 @@ export const SECTIONS = {
         ["time to start a single node", "% ms p50", "p50Ms"],
       ],
     },
+    service: SERVICE,
     idle: {
       title: "Idle nodes",
       rows: [
