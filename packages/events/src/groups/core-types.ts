@@ -64,6 +64,7 @@ export type GroupEvent<J extends CoreJob> =
       readonly keyHashes?: readonly number[] | undefined;
       readonly finished: readonly string[];
       readonly pausing?: readonly PausingJob[] | undefined;
+      readonly lastErrors?: readonly string[] | undefined;
       readonly givenUp?: readonly GroupResult[] | undefined;
     }
   /** The worker is shutting down: it finishes its running jobs and accepts no new jobs. */
@@ -98,6 +99,7 @@ export type GroupDecision<J extends CoreJob> =
       readonly job: J;
       readonly attempt: number;
       readonly deferrals: number;
+      readonly crashes: number;
       readonly isWatched: boolean;
       readonly isPrefetched: boolean;
     }

@@ -13,21 +13,26 @@ import { type GroupResult, type JoinGroup, type PausingJob, WORK_LIMITS } from "
  * other keepers. The time includes the wait until a silent connection counts as lost.
  */
 const UNSURE_MS = 60_000;
+/** A failure without a retry left matters until all other workers have tried the job too, maybe under further leaders. */
+const LAST_FAILURE_MS = 3_600_000;
 /** The errors in one report share this many characters, so that the join message stays below 1 MiB. */
 const ERROR_CHARS = 64 * 1024;
 
 export class FailedJobs {
   readonly #clock: Clock;
   /** `atMs` is the end of the job's pause. */
-  readonly #pausing = new Map<string, { readonly job: PausingJob; readonly atMs: number }>();
+  readonly #pausing = new Map<
+    string,
+    { readonly job: PausingJob; readonly error: string | undefined; readonly atMs: number }
+  >();
   readonly #givenUp = new Map<string, { readonly result: GroupResult; readonly atMs: number }>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  addPausing(job: PausingJob): void {
-    this.#pausing.set(job.id, { job, atMs: this.#clock.nowMs() + job.leftMs });
+  addPausing(job: PausingJob, error: string): void {
+    this.#pausing.set(job.id, { job, error: job.isLast ? error : undefined, atMs: this.#clock.nowMs() + job.leftMs });
   }
 
   addGivenUp(result: GroupResult): void {
@@ -46,18 +51,22 @@ export class FailedJobs {
 
   /** Call this when a stream to a leader has ended. */
   forgetOld(): void {
-    const sureUntilMs = this.#clock.nowMs() - UNSURE_MS;
-    for (const jobs of [this.#pausing, this.#givenUp])
-      for (const [id, { atMs }] of jobs) if (atMs < sureUntilMs) jobs.delete(id);
+    const nowMs = this.#clock.nowMs();
+    for (const [id, { atMs }] of this.#givenUp) if (nowMs - atMs > UNSURE_MS) this.#givenUp.delete(id);
+    for (const [id, { job, atMs }] of this.#pausing)
+      if (nowMs - atMs > (job.isLast ? LAST_FAILURE_MS : UNSURE_MS)) this.#pausing.delete(id);
   }
 
   /** Also lists the jobs whose pauses are over, because the next leader may not know their counts of attempts. */
-  report(): Pick<JoinGroup, "pausing" | "givenUp"> {
+  report(): Pick<JoinGroup, "pausing" | "lastErrors" | "givenUp"> {
     this.trim();
-    const [nowMs, chars] = [this.#clock.nowMs(), Math.floor(ERROR_CHARS / this.#givenUp.size)];
+    const pausing = [...this.#pausing.values()];
+    const errors = pausing.flatMap(({ error }) => error ?? []);
+    const [nowMs, chars] = [this.#clock.nowMs(), Math.floor(ERROR_CHARS / (this.#givenUp.size + errors.length))];
     const restOf = (atMs: number) => Math.max(0, Math.ceil(atMs - nowMs));
     return {
-      pausing: [...this.#pausing.values()].map(({ job, atMs }) => ({ ...job, leftMs: restOf(atMs) })),
+      pausing: pausing.map(({ job, atMs }) => ({ ...job, leftMs: restOf(atMs) })),
+      lastErrors: errors.map((error) => error.slice(0, chars)),
       givenUp: [...this.#givenUp.values()].map(({ result }) => ({ ...result, error: result.error!.slice(0, chars) })),
     };
   }

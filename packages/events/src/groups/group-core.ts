@@ -24,6 +24,7 @@ import type { CoreJob, Entry, Failure, GroupDecision, GroupEvent, Inheritance, W
 import { CoreWorkers, runsSuspect } from "./core-workers.js";
 import { KeyQueues } from "./key-queues.js";
 import { RANK, ReadyJobs } from "./ready-jobs.js";
+import { ReportedFailures } from "./reported-failures.js";
 import { UnreadJobs } from "./unread-jobs.js";
 import { Trials } from "./worker-health.js";
 
@@ -55,6 +56,7 @@ export class GroupCore<J extends CoreJob> {
   readonly #keyQueues = new KeyQueues<J>();
   readonly #ready = new ReadyJobs<J>();
   readonly #workers = new CoreWorkers<J>();
+  readonly #reported = new ReportedFailures<J>(this.#workers.byId);
   readonly #unread = new UnreadJobs<J>((entry) => this.#enqueue(entry, RANK.returned));
   /**
    * The ids of jobs that workers have reported as finished, but that the leader does not hold in memory. The leader may
@@ -187,6 +189,7 @@ export class GroupCore<J extends CoreJob> {
     else if (event.kind === "stored") this.#remove(event.id);
     else if (event.kind === "done-elsewhere") this.#doneElsewhere(event.isDone);
     else this.#answered(event);
+    if (event.kind === "joined" || event.kind === "gone") for (const id of this.#reported.ids) this.#countReported(id);
     // A started job that the leader has not found yet must keep the other jobs of its key waiting.
     if (this.#awaited.size === 0 && !this.#isSearching(this.#unread.size > 0)) this.#handOut();
     const decisions = this.#decisions;
@@ -225,9 +228,11 @@ export class GroupCore<J extends CoreJob> {
     else if (error !== undefined) this.#deadLetter(Object.assign(entry, { failures: entry.failures + 1 }), error);
     else if (earlier !== undefined && earlier.pauseMs > 0) this.#pause(entry, earlier.pauseMs, true);
     else this.#enqueue(entry, RANK.fresh);
+    this.#countReported(job.id);
   }
 
-  #joined({ worker: given, running, keyHashes, finished, pausing = [], givenUp = [] }: EventOf<J, "joined">): void {
+  #joined(event: EventOf<J, "joined">): void {
+    const { worker: given, running, keyHashes, finished, pausing = [], lastErrors = [], givenUp = [] } = event;
     this.#awaited.delete(given.id);
     const previous = this.#workers.byId.get(given.id);
     const worker = this.#workers.add(given, ++this.#step);
@@ -240,6 +245,7 @@ export class GroupCore<J extends CoreJob> {
       else if (entry.worker === undefined || entry.worker === previous) this.#adopt(entry, worker);
     }
     for (const job of pausing) this.#resumePause(job, previous);
+    this.#reported.addAll(given.id, pausing, lastErrors);
     for (const result of givenUp) this.#gaveUp(result, worker, previous);
     // Requeue the assigned jobs that the rejoining worker did not report. The worker either never received those jobs,
     // or has returned them, or has failed them so long ago that their pauses are over.
@@ -254,7 +260,7 @@ export class GroupCore<J extends CoreJob> {
     this.#ready.delete(this.#keyQueues.promote(entry));
   }
 
-  /** Applies a pause that a joining worker reports. If the leader has missed that failure, it uses up no retry. */
+  /** Applies a pause that a joining worker reports. Only `#countReported` lets the failure use up a retry. */
   #resumePause({ id, attempt, leftMs, isLast }: PausingJob, previous: Worker<J> | undefined): void {
     const entry = this.#entries.get(id);
     if (entry === undefined || entry.heldFor === "dead-letter" || (entry.worker ?? previous) !== previous) return;
@@ -263,6 +269,18 @@ export class GroupCore<J extends CoreJob> {
     if (leftMs > 0) this.#ready.delete(this.#keyQueues.restorePlace(entry));
     entry.deferrals += Math.max(0, attempt - attemptsOf(entry));
     this.#pause(entry, leftMs, false);
+  }
+
+  /** Counts the failures that this leader has missed, once it knows all workers that could give a second opinion. */
+  #countReported(id: string): void {
+    const entry = this.#entries.get(id);
+    if (entry === undefined || this.#awaited.size > 0) return;
+    const report = this.#reported.countFor(entry, this.#step);
+    if (report === undefined || entry.worker !== undefined || entry.heldFor === "dead-letter") return;
+    if (this.#isHopeless(entry)) return void this.#deadLetter(entry, entry.trials!.exhausted!.error);
+    if (report.leftMs > 0) this.#ready.delete(this.#keyQueues.restorePlace(entry));
+    // The pause after any other failure has begun when the worker joined.
+    this.#pause(entry, report.isLast ? report.leftMs : 0, false);
   }
 
   /** Ends a job that a joining worker has given up, unless the job has ended or another worker runs it. */
@@ -401,6 +419,7 @@ export class GroupCore<J extends CoreJob> {
 
   #deadLetter(entry: Entry<J>, error: string): void {
     const { job, failures, deferrals } = entry;
+    this.#ready.delete(entry);
     entry.heldFor = "dead-letter";
     this.#decisions.push({ kind: "dead-letter", job, error, attempts: failures + deferrals });
   }
@@ -516,7 +535,7 @@ export class GroupCore<J extends CoreJob> {
     this.#assign(entry, worker);
     this.#workers.update(worker);
     const [attempt, isWatched] = [attemptsOf(entry) + 1, this.#watched.has(entry)];
-    this.#decisions.push({ kind: "run", worker: worker.id, job, attempt, deferrals, isWatched, isPrefetched });
+    this.#decisions.push({ kind: "run", worker: worker.id, job, attempt, deferrals, crashes, isWatched, isPrefetched });
   }
 }
 

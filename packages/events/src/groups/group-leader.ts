@@ -228,7 +228,7 @@ export class GroupLeader {
    * Serves a worker until it leaves. Rejects if the stream fails, or if a message exceeds the memory left in `share`.
    */
   async accept(channel: Channel, join: JoinGroup, node: string, share: Share): Promise<void> {
-    const { member: worker, parallel, retries, key: filter, running, keyHashes, finished, givenUp } = join;
+    const { member: worker, parallel, retries, key: filter, running, keyHashes, finished, lastErrors, givenUp } = join;
     const graceMs = Math.min(join.graceMs ?? 0, WORK_LIMITS.graceMs);
     const { signal } = this.#end;
     await this.#ready;
@@ -251,7 +251,7 @@ export class GroupLeader {
     for (const { id, leftMs, attempt, isLast } of pausing)
       if (!isLast && !this.#core.get(id)) this.#pauses.expect(id, leftMs, attempt);
     const own = { id: worker, parallel, retries, filter, window };
-    this.#handle({ kind: "joined", worker: own, running, keyHashes, finished, pausing, givenUp });
+    this.#handle({ kind: "joined", worker: own, running, keyHashes, finished, pausing, lastErrors, givenUp });
     const splitter = new FrameSplitter();
     const unfinished = share.count("memory");
     try {

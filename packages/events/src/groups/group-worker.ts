@@ -30,7 +30,7 @@ import { WaitingJobs } from "./waiting-jobs.js";
 export interface GroupWorkerOptions {
   readonly clock: HostClock;
   /** Returns the worker's name and settings for the message with which it joins a leader. */
-  readonly join: () => Omit<JoinGroup, "running" | "keyHashes" | "finished" | "pausing" | "givenUp">;
+  readonly join: () => Omit<JoinGroup, "running" | "keyHashes" | "finished" | "pausing" | "lastErrors" | "givenUp">;
   readonly backoff?: Backoff | undefined;
   /** The beginnings of jobs that a broken stream has cut off are charged to this share. */
   readonly share?: Share | undefined;
@@ -172,7 +172,7 @@ export class GroupWorker {
 
   /** Remembers a failure in case the leader misses it. Returns the failure with the fields that the leader needs. */
   #remember(job: GroupJob, failure: Omit<GroupResult, "id">): Omit<GroupResult, "id"> {
-    const { id, letterId, attempt, deferrals = 0 } = job;
+    const { id, letterId, attempt, deferrals = 0, crashes = 0 } = job;
     if (failure.isFinal) {
       const result = { id, ...failure, ...(letterId !== undefined && { letterId }) };
       this.#failed.addGivenUp(result);
@@ -180,8 +180,17 @@ export class GroupWorker {
     }
     const { backoff, join } = this.#options;
     const pauseMs = failure.pauseMs ?? pauseAfter(attempt - deferrals, backoff);
-    const isLast = !failure.isDeferred && attempt - deferrals > join().retries;
-    this.#failed.addPausing({ id, attempt, leftMs: pauseMs, ...(isLast && { isLast }) });
+    const failures = Math.max(0, attempt - deferrals - crashes - (failure.isDeferred ? 1 : 0));
+    const isLast = !failure.isDeferred && failures > join().retries;
+    this.#failed.addPausing(
+      {
+        ...{ id, attempt, leftMs: pauseMs, failures },
+        ...(crashes > 0 && { crashes }),
+        ...(letterId !== undefined && { letterHash: hashOfKey(letterId) }),
+        ...(isLast && { isLast }),
+      },
+      failure.error!,
+    );
     return backoff === undefined ? failure : { ...failure, pauseMs };
   }
 

@@ -361,19 +361,37 @@ test.each([0, 1])("a job that gives up while no keeper runs does not run again (
   }),
 );
 
-test("a failure without a retry left keeps its pause, although its result is lost with the connection", () =>
+test.each([
+  ["blocks its leader", 1, [1, 2, 3]],
+  ["blocks its leader", 5, [1, 2, 3, 4, 5, 6, 7]],
+  ["loses its connection", 1, [1, 2, 3]],
+  ["outlasts its leader", 1, [1, 2, 3]],
+])("a job that always %s and fails at %i workers becomes a dead letter, also in a --retry", (how, workers, expected) =>
   VirtualMesh.test(async (mesh) => {
-    const [office, printer] = [mesh.start("office", KEEP), mesh.start("printer")];
-    const startsMs: number[] = [];
-    await printer.work("jobs", { ...PRINT, retries: 0, backoff: { firstMs: 2_000 } }, () => {
-      if (startsMs.push(mesh.clock.nowMs()) > 1) return;
-      mesh.breakConnection(office, printer);
+    let office = mesh.start("office", KEEP);
+    const printer = how === "blocks its leader" ? office : mesh.start("printer");
+    const attempts: number[] = [];
+    const handler = async ({ attempt }: WorkEvent) => {
+      attempts.push(attempt);
+      if (how === "loses its connection") mesh.breakConnection(office, printer);
+      else if (how === "blocks its leader") office.freeze(20_000);
+      else {
+        await office.close();
+        office = mesh.start("office");
+      }
+      await printer.life.sleep(1);
       throw new Error("no paper");
-    });
+    };
+    for (const _ of numbers(workers)) await printer.work("jobs", { ...PRINT, retries: 2 }, handler);
     await office.append("jobs", "tea");
-    await mesh.until(() => startsMs.length === 2);
-    expect(startsMs[1]! - startsMs[0]!).toBeGreaterThanOrEqual(2_000);
-  }));
+    for (const round of [0, 1]) {
+      if (round > 0) await settleFailed(office, "retry", { topic: "jobs", ...PRINT, copies: 0 });
+      await mesh.sleep(180_000);
+      expect(attempts.splice(0)).toEqual(expected);
+      expect((await lettersAt(office)).slice(round)).toEqual([["tea", "no paper", `${expected.length}`]]);
+    }
+  }),
+);
 
 test("a giveUp that is lost with its connection counts, also in a --retry, but ends no later --retry", () =>
   VirtualMesh.test(async (mesh) => {

@@ -28,6 +28,7 @@ interface Assignment {
   readonly job: LeaderJob;
   readonly attempt: number;
   readonly deferrals: number;
+  readonly crashes: number;
   readonly isPrefetched: boolean;
 }
 
@@ -71,12 +72,13 @@ export class WorkerSession {
     this.#delayed = delayed;
   }
 
-  #add({ job, attempt, deferrals, isPrefetched }: Assignment): void {
+  #add({ job, attempt, deferrals, crashes, isPrefetched }: Assignment): void {
     const { id, timeMs, expiresAtMs, notBeforeMs, body, key, headers, isDeletion, isOfProgram, bytes } = job;
     const labels = {
       headers,
       ...(job.letterId !== undefined && { letterId: job.letterId }),
       ...(deferrals > 0 && { deferrals }),
+      ...(crashes > 0 && { crashes }),
       ...(expiresAtMs !== undefined && { expiresAtMs }),
       ...(notBeforeMs !== undefined && { notBeforeMs }),
       ...(key !== undefined && { key }),

@@ -115,6 +115,8 @@ export interface JoinGroup {
   readonly client?: string | undefined;
   /** The jobs that the worker has recently failed, with the rest of their pauses. The leader may have missed them. */
   readonly pausing?: readonly PausingJob[] | undefined;
+  /** One error for each item of `pausing` with `isLast`. Leaders of 0.6.0 would refuse items that are this long. */
+  readonly lastErrors?: readonly string[] | undefined;
   /** The results of the jobs that have recently given up. The leader may have missed them too. */
   readonly givenUp?: readonly GroupResult[] | undefined;
   /** The ids of the events that the worker is still processing, and of those that it has recently finished. */
@@ -142,9 +144,14 @@ export interface PausingJob {
   readonly leftMs: number;
   /**
    * True if the job had no retry left. It may be a dead letter by now, whose `retry` must not wait. So the pause counts
-   * only if the job is still assigned to the worker.
+   * only if the job is still assigned to the worker, or if `letterHash` matches.
    */
   readonly isLast?: boolean;
+  /** This many attempts have used up a retry. Workers before 0.7.0 send neither this field nor the following ones. */
+  readonly failures?: number;
+  readonly crashes?: number;
+  /** Set if the job comes from a `retry`. It is the hash of the dead letter's id. */
+  readonly letterHash?: number;
 }
 
 /** An event that is assigned to a worker for processing. */
@@ -156,6 +163,8 @@ export interface GroupJob {
   readonly attempt: number;
   /** This many earlier attempts have used up no retry, so they do not lengthen the backoff. Unset means 0. */
   readonly deferrals?: number;
+  /** This many further attempts have used up no retry, because their workers have died. Unset means 0. */
+  readonly crashes?: number;
   readonly body: Uint8Array;
   readonly key?: string;
   readonly headers: readonly (readonly [string, string])[];
@@ -234,6 +243,9 @@ const PAUSING = new Message({
   attempt: orElse(uint(2), 0),
   leftMs: orElse(uint(3), 0),
   isLast: optional(flag(4)),
+  failures: optional(uint(5)),
+  crashes: optional(uint(6)),
+  letterHash: optional(uint(7)),
 });
 const RESULT = new Message({
   id: eventId(1),
@@ -267,6 +279,7 @@ const JOIN = new Message({
   subscription: optional(text(20, MAX_KEY_BYTES, "subscription")),
   resumes: optional(flag(21)),
   partial: optional(list(WORK_LIMITS.partialJobs, "partial events", nested(22, 2 * MAX_ID_BYTES, "event", PARTIAL))),
+  lastErrors: optional(list(WORK_LIMITS.finished, "errors", text(23, MAX_ERROR_BYTES, "error"))),
 });
 const JOB = new Message({
   id: eventId(1),
@@ -281,6 +294,7 @@ const JOB = new Message({
   notBeforeMs: optional(uint(10)),
   deferrals: optional(uint(11)),
   letterId: optional(eventId(12)),
+  crashes: optional(uint(13)),
   expiresAtMs: optional(uint(15)),
 });
 const MAX_ITEMS = 10_000;

@@ -6,8 +6,6 @@ export interface AttemptCase {
   readonly isSplit: boolean;
   /** Whether the leader has ended, and the next leader may not hear from the worker. */
   readonly isUnreported: boolean;
-  /** Whether the leader has ended during the job's last attempt. */
-  readonly isLastWithoutLeader: boolean;
 }
 
 /** An attempt, whose success, pause or `giveUp` the group must remember. */
@@ -16,7 +14,6 @@ export const JOB_ONCE: Guarantee<AttemptCase> = {
   excuses: [
     { exception: "job-once/split", applies: ({ isSplit }) => isSplit },
     { exception: "job-once/unreported", applies: ({ isUnreported }) => isUnreported },
-    { exception: "job-once/last-attempt", applies: ({ isLastWithoutLeader }) => isLastWithoutLeader },
   ],
 };
 

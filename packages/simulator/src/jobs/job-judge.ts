@@ -33,8 +33,8 @@ export interface Attempt {
   outcome?: "done" | "failed" | "given-up";
   /** The job must not start again before this time. */
   pausesUntilMs?: number;
-  /** Whether a new leader would accept the worker's report of this pause. It does not do so after the job's last retry. */
-  isReported?: boolean;
+  /** Whether the job had a retry left. Otherwise it may become a dead letter during its pause. */
+  hasRetry?: boolean;
 }
 
 /** A keeper is cut off, or its process ends. */
@@ -139,7 +139,6 @@ export class JobJudge {
         "ended",
         ({ worker }, { fromMs }) => hasLeft(worker) || fromMs < worker.joinedAtMs + SPREAD_MS,
       ),
-      isLastWithoutLeader: meets("ended", ({ isReported }) => isReported === false),
     };
   }
 

@@ -188,7 +188,7 @@ class Schedule {
     run.outcome = nature === "hopeless" && !isBroken ? "given-up" : "failed";
     if (run.outcome === "given-up") throw giveUp("bad IBAN");
     const deferMs = nature === "deferred" && !isBroken ? random.pick([300, 3_000, 15_000]) : undefined;
-    run.isReported = deferMs !== undefined || counted <= this.#options.retries;
+    run.hasRetry = deferMs !== undefined || counted <= this.#options.retries;
     run.pausesUntilMs = clock.nowMs() + (deferMs ?? pauseAfter(counted, this.#options.backoff));
     if (deferMs !== undefined) this.atDeferral?.();
     throw deferMs === undefined ? new Error("no paper") : retryAfter(deferMs);
@@ -271,10 +271,10 @@ class Schedule {
     const jobs = this.#jobs;
     const { clock } = this.#mesh;
     const mayBeOver = ({ isDone, attempts }: Job) => {
-      const { worker, outcome, isReported, pausesUntilMs = 0 } = attempts.at(-1) ?? {};
+      const { worker, outcome, hasRetry, pausesUntilMs = 0 } = attempts.at(-1) ?? {};
       // A job without retries left becomes a dead letter if the worker of its extra attempt leaves.
       if (outcome === undefined && worker?.node.hasLeft && attempts.length > this.#options.retries + 1) return true;
-      return isDone || (outcome !== undefined && (!isReported || pausesUntilMs < clock.nowMs()));
+      return isDone || (outcome !== undefined && (!hasRetry || pausesUntilMs < clock.nowMs()));
     };
     const isAllDone = async () => {
       const { done = 0, running, waiting, failed = 0 } = (await this.#figures(shop)) ?? {};
