@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { KeepLimits } from "../api/types.js";
 import { VirtualMesh, type VirtualNode } from "../testing/index.js";
+import { recordTraffic } from "../testing/traffic.js";
 
 const keeping = (limits: KeepLimits = {}) => ({ keep: { prices: limits }, fileBytes: 2_048 });
 const BYTES = { bytes: 6_000 };
@@ -90,6 +91,45 @@ test("a silent keeper delays the opening by three seconds, and does not delay th
     expect([table.get("tea"), table.isCurrent]).toEqual([1, false]);
     expect(tookMs).toBeLessThan(3_200);
     expect((await timed(mesh, table.close()))[1]).toBeLessThan(200);
+  }));
+
+test.each([
+  ["member", "open"],
+  ["member", "followed"],
+  ["leaf", "open"],
+  ["leaf", "followed"],
+])("a %s whose uplink is down waits at most once for a table that is %s", (kind, state) =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", keeping());
+    const till = mesh.start("till", { follow: ["prices"], ...(kind === "leaf" && { leaf: {} }) });
+    await set(till, "tea", 1, 1);
+    if (state === "open") await till.table("prices");
+    mesh.split("till");
+    let waitedMs = 0;
+    for (let sale = 0; sale < 60; sale++) {
+      const [table, tookMs] = await timed(mesh, till.table("prices"));
+      waitedMs += tookMs;
+      await table.close();
+      await mesh.sleep(100 * sale);
+    }
+    expect(waitedMs).toBeLessThan(3_200);
+    await set(office, "tea", 2);
+    mesh.heal();
+    await mesh.sleep(60_000);
+    const table = await till.table("prices");
+    expect([table.get("tea"), table.isCurrent]).toEqual([2, true]);
+  }),
+);
+
+test("a further handle costs a leaf no data", () =>
+  VirtualMesh.test(async (mesh) => {
+    await set(mesh.start("office", keeping()), "tea", 1);
+    const truck = mesh.start("truck", { leaf: {} });
+    await truck.table("prices");
+    await mesh.sleep(1_000);
+    const traffic = recordTraffic(truck);
+    expect((await truck.table("prices")).isCurrent).toBe(true);
+    expect(traffic).toEqual([]);
   }));
 
 test("a table that has caught up with an empty topic opens without a keeper", () =>

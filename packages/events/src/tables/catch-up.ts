@@ -12,6 +12,7 @@
  * 5. When a loss ends, its events have either come back or been given up. Another attempt finds out which.
  * 6. `currentAtMs` advances with each successful read, and while the table is current and its keepers are heard.
  *    While events arrive, further events may wait behind them, so it advances only to the time of the last event.
+ * 7. After one program has waited for silent keepers in vain, no program waits until the keepers answer or change.
  *
  * An `OpenTable` owns this class and ends it through the abort signal. At most one attempt is active.
  */
@@ -85,6 +86,7 @@ export class CatchUp {
   #mustRead = false;
   /** Reads are numbered as they begin. These fields hold the highest numbers that have begun and succeeded. */
   readonly #reads = { begun: 0, succeeded: 0 };
+  #areKeepersSilent = false;
   #mayHaveLimits = true;
   /** Whether the live read has got bytes since the last check of the keepers' contact. */
   #isReceiving = false;
@@ -102,8 +104,10 @@ export class CatchUp {
     const startedAtMs = this.#options.topics.host.clock.wallMs();
     const number = ++this.#reads.begun;
     await this.#options.read(timeoutMs, () => {
+      this.#areKeepersSilent = false;
       for (const restartTimer of this.#waiting) restartTimer();
     });
+    this.#areKeepersSilent = false;
     this.#reads.succeeded = Math.max(this.#reads.succeeded, number);
     this.isCurrent = this.#mayHaveKeeper;
     if (this.isCurrent) this.currentAtMs = startedAtMs;
@@ -139,6 +143,7 @@ export class CatchUp {
       const isSame = isFirstOnly ? keepers[0] === known[0] : keepers.join() === known.join();
       known = keepers;
       if (isSame) return;
+      if (keepers.length > 0) this.#areKeepersSilent = false;
       this.isCurrent &&= isLeaf ? keepers.length > 0 : this.#mayHaveKeeper;
       this.#mustRepeat = true;
       this.#begin();
@@ -167,13 +172,16 @@ export class CatchUp {
   async wait(timeoutMs = WAIT_MS): Promise<void> {
     const { topics, signal } = this.#options;
     if (!this.isCurrent) this.#begin();
-    if (this.#attempt === undefined || !this.#mayHaveKeeper) return;
+    if (this.#attempt === undefined || !this.#mayHaveKeeper || this.#areKeepersSilent) return;
     let cancel = () => {};
     let restartTimer = () => {};
     const stalled = new Promise<void>((resolve) => {
       restartTimer = () => {
         cancel();
-        cancel = topics.host.clock.after(Math.min(timeoutMs, WAIT_MS), resolve);
+        cancel = topics.host.clock.after(Math.min(timeoutMs, WAIT_MS), () => {
+          if (timeoutMs >= WAIT_MS) this.#areKeepersSilent = true;
+          resolve();
+        });
       };
     });
     restartTimer();
@@ -247,8 +255,12 @@ export class CatchUp {
       if (mustRead) await this.read();
       await this.#checkLosses();
       this.#retries = 0;
+      this.#areKeepersSilent = false;
     } catch (error) {
-      if (error instanceof MeshError && error.code === "MESH_E_NOT_ADMITTED") this.refusal = error;
+      if (error instanceof MeshError && error.code === "MESH_E_NOT_ADMITTED") {
+        this.refusal = error;
+        this.#areKeepersSilent = false;
+      }
       // Retry silently. The table's live read reports the errors that an operator can fix.
       this.#clearTimer();
       const maxMs = this.#options.topics.host.leaf === undefined ? MAX_RETRY_MS : MAX_LEAF_RETRY_MS;

@@ -145,8 +145,13 @@ export class OpenTable {
     await this.#diskRead.request();
     const wasComplete = this.#isComplete;
     await unlessAborted(this.#complete(opening), this.#stop.signal);
-    await (wasComplete ? this.askKeepers(opening) : this.#waitForKeepers(opening));
+    await (wasComplete ? this.#askKeepers(opening) : this.#waitForKeepers(opening));
     void this.#follow();
+  }
+
+  /** Prepares the table for a further handle. A leaf relies on its live read, because each request costs it data. */
+  async openAgain(opening: Opening): Promise<void> {
+    if (this.#host.leaf === undefined || !this.isCurrent) await this.#askKeepers(opening);
   }
 
   /**
@@ -198,7 +203,7 @@ export class OpenTable {
   }
 
   /** Gives a table that is already open a short time to get what the keepers have now. */
-  async askKeepers({ from, timeoutMs }: Opening): Promise<void> {
+  async #askKeepers({ from, timeoutMs }: Opening): Promise<void> {
     if (from !== "disk") await this.#catchUp.confirm(checkedTimeout(timeoutMs));
   }
 

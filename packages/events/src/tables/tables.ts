@@ -116,7 +116,7 @@ export class Tables {
     };
     try {
       await shared.ready;
-      if (!isFirst) await shared.table.askKeepers(options);
+      if (!isFirst) await shared.table.openAgain(options);
       if (shared.table.isCurrent) this.#refused.delete(key);
       else if (this.#refused.has(key) && options.from !== "disk") shared.table.checkAdmitted();
     } catch (error) {

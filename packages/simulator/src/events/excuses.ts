@@ -36,9 +36,13 @@ const MISSED = {
 const MISSED_AND_WARNED = ["table-missed-events", "events-lost"].map((problem) => ({ ...MISSED, problem }));
 
 /** A call of `table` that has resolved with `isCurrent` true. */
-export const TABLE_CURRENT: Guarantee<Answer & Copy> = {
+export const TABLE_CURRENT: Guarantee<Answer & Copy & { readonly wasOpenOnLeaf: boolean }> = {
   promise: "table-current",
-  excuses: [{ ...UNLISTED, exception: "table-current/unlisted-keeper" }, ...MISSED_AND_WARNED],
+  excuses: [
+    { ...UNLISTED, exception: "table-current/unlisted-keeper" },
+    { exception: "table-current/open-on-leaf", applies: ({ wasOpenOnLeaf }) => wasOpenOnLeaf },
+    ...MISSED_AND_WARNED,
+  ],
 };
 
 /** A copy of the table after the faults. */

@@ -65,7 +65,12 @@ export class Tables implements Workload {
     const calledAtMs = world.nowMs;
     world.log(`${node.name} opens the table`);
     const asked = { node, topic: TOPICS.table, confirmed: this.#confirmed };
-    const open = () => world.call(node, "table", node.table<Price>(TOPICS.table));
+    let wasOpenOnLeaf = false;
+    const open = () => {
+      const { topicTables, topicTablesFollowed } = node.events.sizes();
+      wasOpenOnLeaf = node.host.leaf !== undefined && topicTables! > topicTablesFollowed!;
+      return world.call(node, "table", node.table<Price>(TOPICS.table));
+    };
     const [table, { running, listed }] = await withKeptEvents(world, asked, open);
     const handle = { node, table };
     if (!isUsable(node)) return handle;
@@ -76,7 +81,7 @@ export class Tables implements Workload {
     }
     const stale = this.#staleIn(handle, running);
     const lacksOnlyUnlisted = listed.size < running.size && this.#staleIn(handle, listed) === undefined;
-    const opening = { lacksOnlyUnlisted, hasMissedEvents: this.#mayLackValues(handle) };
+    const opening = { lacksOnlyUnlisted, wasOpenOnLeaf, hasMissedEvents: this.#mayLackValues(handle) };
     if (world.cases.violates(TABLE_CURRENT, opening, stale !== undefined))
       world.find("tables/stale-when-opened", `${stale} after a call at ${calledAtMs}`);
     return handle;
