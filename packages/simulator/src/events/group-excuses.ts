@@ -1,5 +1,6 @@
 /** The exceptions of the manual that excuse a group in the simulation `events`. */
 import type { VirtualNode } from "@meshwork/events/testing";
+import { WORK_LIMITS } from "@meshwork/protocol";
 import type { Guarantee } from "../excuses.js";
 import { type Disturbance, isBlocked, isOutage } from "./history.js";
 import { isKeeper, TOPICS, type World } from "./world.js";
@@ -8,7 +9,18 @@ import type { Offered } from "./writers.js";
 /** One run of a job. */
 export interface JobCase {
   readonly node: VirtualNode;
+  readonly fromMs: number;
+  /** When the job ended. For a running job, this is the present time. */
+  readonly toMs: number;
   readonly isRunning: boolean;
+  /** Whether the job was already running or done when this run began. */
+  readonly isRepeat: boolean;
+  /** Whether the group has had a further worker before the mesh had recovered from `faults`. */
+  readonly hasOtherWorker: boolean;
+  /** Whether two keepers have served the group's workers in that time. */
+  readonly hasOtherLeader: boolean;
+  /** Whether the worker has since run more jobs than it reports to a leader. */
+  readonly isBeyondReport: boolean;
   /** Whether the worker has left its group or stopped before the mesh had recovered from these faults. */
   readonly hasLeft: boolean;
   /** The faults of the keepers and of the worker from the job's start until all keepers could have its result. */
@@ -19,28 +31,54 @@ export interface JobCase {
   readonly faultsOfFailures: readonly Disturbance[];
 }
 
-const hasWorkerDied = ({ node, faults }: JobCase): boolean =>
-  // A worker whose handlers compute has a `graceMs` that outlasts them.
-  faults.some(({ kind, machine }) => machine === node.name && (kind === "crashed" || kind === "frozen"));
+/** Without a fault, a result reaches the leader within this time. */
+const RESULT_MS = 500;
+/** A worker that is cut off from its leader starts prefetched jobs for at most this long. */
+const PREFETCHED_MS = WORK_LIMITS.startWithinMs + RESULT_MS;
+/** This long after a split or a freeze, all nodes list each other again, and a second leader has ended. */
+const REUNION_MS = 1_500;
 
-/** A keeper that stands still for this long is declared dead, so the mesh treats it as cut off. */
+/** A node that stands still for this long is declared dead, so the mesh treats it as cut off. */
 const isDeclaredDead = (fault: Disturbance): boolean => isBlocked(fault) && fault.toMs - fault.fromMs > 5_000;
 
-const isSplit = ({ faults }: Pick<JobCase, "faults">): boolean =>
-  faults.some((fault) => fault.kind === "split" || (isDeclaredDead(fault) && isKeeper(fault.machine)));
+const separates = (fault: Disturbance): boolean =>
+  fault.kind === "split" || (isDeclaredDead(fault) && isKeeper(fault.machine));
+
+/** Whether the fault may have kept the job's result from the leader. Another fault can have delayed the result. */
+const hitsResult = ({ fromMs, toMs, faults }: JobCase, fault: Disturbance): boolean =>
+  fault.toMs + REUNION_MS > fromMs && (fault.fromMs < toMs + RESULT_MS || faults.length > 1);
+
+const hasWorkerDied = (job: JobCase): boolean =>
+  job.faults.some((fault) => {
+    if (fault.machine !== job.node.name) return false;
+    if (fault.kind === "crashed") return fault.toMs > job.fromMs && (isKeeper(fault.machine) || hitsResult(job, fault));
+    // A worker whose handlers compute has a `graceMs` that outlasts them.
+    return fault.kind === "frozen" && isDeclaredDead(fault) && hitsResult(job, fault);
+  });
+
+function isSplit(job: JobCase): boolean {
+  const { faults, fromMs, hasOtherWorker, hasOtherLeader, hasLeft } = job;
+  // A group's only worker tells each leader what it has done.
+  if (!hasOtherWorker && !hasLeft) return false;
+  const splits = faults.filter((fault) => separates(fault) && fault.toMs + REUNION_MS > fromMs);
+  // A job that begins well after the start of a split comes from a leader on the worker's side.
+  return splits.some((fault) => hasOtherLeader || (fromMs < fault.fromMs + PREFETCHED_MS && hitsResult(job, fault)));
+}
 
 const isKeepersOutage = (fault: Disturbance): boolean => isOutage(fault) && isKeeper(fault.machine);
 
-const isUnreported = ({ faults, hasLeft, mayBeUnknown }: JobCase): boolean =>
-  (hasLeft || mayBeUnknown) && faults.some(isKeepersOutage);
+const isUnreported = ({ faults, fromMs, hasLeft, mayBeUnknown, hasOtherWorker, hasOtherLeader }: JobCase): boolean =>
+  (hasLeft || (mayBeUnknown && hasOtherWorker && hasOtherLeader)) &&
+  faults.some((fault) => isKeepersOutage(fault) && (hasOtherLeader || fault.toMs > fromMs));
 
 const mayHaveStaleLetter = ({ faultsOfFailures: faults }: JobCase): boolean =>
-  isSplit({ faults }) || faults.some(isKeepersOutage);
+  faults.some(separates) || faults.some(isKeepersOutage);
 
-function isUnconfirmed({ node, isRunning, hasLeft, faults }: JobCase): boolean {
+function isUnconfirmed(job: JobCase): boolean {
+  const { node, fromMs, isRunning, hasLeft, faults } = job;
   if (isRunning) return node.hasLeft;
-  const isHasty =
-    node.drainMs < 1_000 && faults.some(({ kind, machine }) => kind === "stopped" && machine === node.name);
+  const stop = faults.find(({ kind, machine, toMs }) => kind === "stopped" && machine === node.name && toMs > fromMs);
+  const isHasty = node.drainMs < 1_000 && stop !== undefined && hitsResult(job, stop);
   return isHasty || (hasLeft && faults.some(({ kind }) => kind === "disconnected"));
 }
 
@@ -50,6 +88,7 @@ export const JOB_ONCE: Guarantee<JobCase> = {
     { exception: "job-once/worker-died", applies: hasWorkerDied },
     { exception: "job-once/split", applies: isSplit },
     { exception: "job-once/unreported", applies: isUnreported },
+    { exception: "job-once/report-limit", applies: (job) => job.isBeyondReport && job.hasOtherLeader },
     { exception: "job-once/stale-letter", applies: mayHaveStaleLetter },
     { exception: "graceful-stop/unconfirmed", applies: isUnconfirmed },
   ],
@@ -61,7 +100,7 @@ export const ONE_JOB_OF_KEY: Guarantee<JobCase> = {
   aspect: "one at a time",
   excuses: [
     { exception: "job-order/handler-runs-on", applies: hasWorkerDied },
-    { exception: "job-order/repeated", applies: (job) => isSplit(job) || isUnreported(job) },
+    { exception: "job-order/repeated", applies: (job) => job.isRepeat || isSplit(job) || isUnreported(job) },
   ],
 };
 

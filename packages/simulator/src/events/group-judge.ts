@@ -3,8 +3,10 @@
  * key run in order, and that no event waits needlessly.
  */
 import type { VirtualNode } from "@meshwork/events/testing";
+import { WORK_LIMITS } from "@meshwork/protocol";
 import { JOB_ONCE, JOB_ORDER, type JobCase, ONE_JOB_OF_KEY } from "./group-excuses.js";
 import { REJOIN_MS } from "./history.js";
+import type { Leaders } from "./leaders.js";
 import { TOPICS, type World } from "./world.js";
 import type { Offered } from "./writers.js";
 
@@ -24,12 +26,19 @@ export interface Worker {
   fullAtMs: number;
   isClosing: boolean;
   closedAtMs?: number;
+  /** The time at which the worker's process ended. */
+  endedAtMs?: number;
+  /** The number of jobs that the worker has begun. */
+  runs: number;
 }
 
 export interface Run {
   readonly id: string;
   readonly key: string | undefined;
   readonly worker: Worker;
+  /** The worker has begun this many jobs before. */
+  readonly number: number;
+  readonly isRepeat: boolean;
   readonly fromMs: number;
   toMs?: number;
   outcome: "running" | "done" | "failed";
@@ -62,13 +71,15 @@ export class GroupJudge {
   readonly #world: World;
   readonly #name: string;
   readonly #graceMs: number;
+  readonly #leaders: Leaders;
   readonly #last = new Map<string, Run>();
   /** The failed runs of each job, by its id. */
   readonly #failures = new Map<string, Run[]>();
   readonly #keys = new Map<string | undefined, KeyState>();
   readonly #begun = new Set<Offered>();
 
-  constructor(world: World, name: string, graceMs = 0) {
+  constructor(world: World, name: string, leaders: Leaders, graceMs = 0) {
+    this.#leaders = leaders;
     this.#graceMs = graceMs;
     this.#world = world;
     this.#name = name;
@@ -90,7 +101,17 @@ export class GroupJudge {
   }
 
   begin(worker: Worker, id: string, key: string | undefined, offered: Offered | undefined): Run {
-    const run: Run = { id, key, worker, fromMs: this.#world.nowMs, outcome: "running" };
+    this.#leaders.sample();
+    const isRepeat = this.done.has(id) || this.#last.get(id)?.outcome === "running";
+    const run: Run = {
+      id,
+      key,
+      worker,
+      number: worker.runs++,
+      isRepeat,
+      fromMs: this.#world.nowMs,
+      outcome: "running",
+    };
     const state = this.#stateOf(key);
     this.#judgeRepeat(run, this.#last.get(id));
     if (key !== undefined) this.#judgeOrder(run, state, offered);
@@ -164,22 +185,23 @@ export class GroupJudge {
     return Math.max(0, ...this.#world.faultsUntilSpread(begunAtMs, begunAtMs).map(({ toMs }) => toMs + REJOIN_MS));
   }
 
-  #caseOf({
-    id,
-    worker: { node, sinceMs, closedAtMs = Number.POSITIVE_INFINITY },
-    fromMs,
-    toMs,
-    outcome,
-  }: Run): JobCase {
+  #caseOf({ id, worker, number, isRepeat, fromMs, toMs = this.#world.nowMs, outcome }: Run): JobCase {
     const world = this.#world;
-    const faults = world.faultsUntilSpread(fromMs, toMs ?? world.nowMs, node);
+    const { node, sinceMs, closedAtMs = Number.POSITIVE_INFINITY } = worker;
+    const faults = world.faultsUntilSpread(fromMs, toMs, node);
+    const recoveredMs = Math.max(toMs, ...faults.map((fault) => fault.toMs)) + REJOIN_MS;
+    const hasWorked = (other: Worker) =>
+      other.sinceMs <= recoveredMs && (other.closedAtMs ?? other.endedAtMs ?? fromMs) >= fromMs;
     return {
-      node,
-      faults,
+      ...{ node, fromMs, toMs, faults, isRepeat },
+      hasOtherWorker: [...this.workers].some((other) => other !== worker && hasWorked(other)),
+      hasOtherLeader: this.#leaders.countBetween(fromMs, recoveredMs) > 1,
+      isBeyondReport: worker.runs - number > WORK_LIMITS.finished,
       faultsOfFailures: (this.#failures.get(id) ?? []).flatMap((run) => world.faultsUntilSpread(run.fromMs, run.toMs!)),
       isRunning: outcome === "running",
       hasLeft: faults.some(
-        ({ kind, machine, toMs }) => closedAtMs < toMs + REJOIN_MS || (kind === "stopped" && machine === node.name),
+        ({ kind, machine, toMs }) =>
+          closedAtMs < toMs + REJOIN_MS || (kind === "stopped" && machine === node.name && toMs > fromMs),
       ),
       mayBeUnknown: world.faultsUntilSpread(sinceMs, sinceMs, node).some((fault) => faults.includes(fault)),
     };

@@ -4,6 +4,7 @@ import type { VirtualNode } from "@meshwork/events/testing";
 import { FAILED_HEADER, failedTopicOf } from "@meshwork/protocol";
 import { hashedUnit } from "@meshwork/protocol/testing";
 import { GroupJudge, short, type Worker } from "./group-judge.js";
+import { Leaders } from "./leaders.js";
 import { forget, retry, statusOf } from "./operator.js";
 import { isUsable, type Workload } from "./stage.js";
 import { TOPICS, type World } from "./world.js";
@@ -24,6 +25,7 @@ export class Workers implements Workload {
   /** The machines that start a worker whenever their process starts. */
   readonly #homes: readonly string[];
   readonly #works = new Map<Worker, GroupWork>();
+  readonly #leaders: Leaders;
   #judge: GroupJudge;
   #isRepaired = false;
   #isForgetting = false;
@@ -50,7 +52,8 @@ export class Workers implements Workload {
       ? world.keepers.slice(0, 1)
       : random.sample(mesh.machines, random.intBetween(1, 2));
     this.#homes = homes.map(({ name }) => name);
-    this.#judge = new GroupJudge(world, group, graceMs);
+    this.#leaders = new Leaders(world, topic, group);
+    this.#judge = new GroupJudge(world, group, this.#leaders, graceMs);
     this.#judge.firstSerial = from === "now" ? Number.POSITIVE_INFINITY : 0;
   }
 
@@ -86,9 +89,10 @@ export class Workers implements Workload {
     const judge = this.#judge;
     if (this.#isForgetting) return;
     const parallel = world.random.pick([1, 4, 16]);
-    const worker: Worker = { node, parallel, sinceMs: world.nowMs, running: 0, fullAtMs: 0, isClosing: false };
+    const worker: Worker = { node, parallel, sinceMs: world.nowMs, running: 0, runs: 0, fullAtMs: 0, isClosing: false };
     world.log(`${node.name} joins ${this.#options.group} with ${JSON.stringify({ ...this.#options, parallel })}`);
     judge.workers.add(worker);
+    void node.ended.then(() => Object.assign(worker, { endedAtMs: world.nowMs }));
     if (this.#options.from === "now") judge.begunAtMs ??= world.nowMs;
     void world.run(node, async () => {
       const handler = (event: WorkEvent<Sale>) => this.#handle(judge, worker, event);
@@ -171,7 +175,7 @@ export class Workers implements Workload {
     const { group, from } = this.#options;
     this.#doneBefore = new Set(isCertain ? [] : [...this.#doneBefore, ...this.#judge.done.keys()]);
     this.#judge.countFinished();
-    this.#judge = new GroupJudge(this.#world, group, this.#options.graceMs);
+    this.#judge = new GroupJudge(this.#world, group, this.#leaders, this.#options.graceMs);
     this.#judge.firstSerial = from === "now" ? Number.POSITIVE_INFINITY : isCertain ? 0 : offered.length;
     this.#judge.mayBeForgotten = !isCertain;
     for (const each of offered) if (each.outcome === "stored") this.onStored(each);
