@@ -22,6 +22,7 @@ const ANSWER_MS = 2_000;
 interface Deletion {
   readonly machine: TopicMachine;
   readonly isKept: boolean;
+  readonly beganMs: number;
   readonly before: ReadonlySet<string>;
 }
 
@@ -131,7 +132,7 @@ export class EventLedger {
    * has confirmed them. It is false if the machine deletes them because of its own retention limit.
    */
   async delete(machine: TopicMachine, isKept: boolean, work: () => Promise<number>): Promise<number> {
-    const deletion = { machine, isKept, before: await this.stored([machine]) };
+    const deletion = { machine, isKept, beganMs: this.#world.clock.nowMs(), before: await this.stored([machine]) };
     this.#deletions.add(deletion);
     const deleted = await work();
     await this.#judge(deletion);
@@ -149,7 +150,7 @@ export class EventLedger {
     for (const value of deletion.before) {
       if (own.has(value)) continue;
       if (!deletion.isKept) this.#expired.add(value);
-      const fate = this.#fateAtKeeper(value) ?? this.#fateOfOtherCopy(value);
+      const fate = this.#fateAtKeeper(value) ?? this.#fateOfOtherCopy(value, deletion);
       if (this.#world.cases.violates(KEEPS_LAST_COPY, fate, !all.has(value)))
         this.#world.fail(`${nameOf(machine)} has deleted the last copy of ${value}`);
       else if (!all.has(value)) this.#fates.set(value, fate!);
@@ -158,10 +159,10 @@ export class EventLedger {
   }
 
   /** Tells what has happened to another copy of the event, if a machine that deletes its copy cannot know of it yet. */
-  #fateOfOtherCopy(value: string): Fate | undefined {
+  #fateOfOtherCopy(value: string, { beganMs }: Deletion): Fate | undefined {
     if ([...this.#deletions].some((other) => !other.isKept && other.before.has(value))) return "deleted";
     if (this.#damaged.has(value)) return "unnoticed";
-    const harmedMsAgo = this.#world.clock.nowMs() - (this.#harmedAtMs.get(value) ?? Number.NEGATIVE_INFINITY);
+    const harmedMsAgo = beganMs - (this.#harmedAtMs.get(value) ?? Number.NEGATIVE_INFINITY);
     return harmedMsAgo < ANSWER_MS ? "destroyed" : undefined;
   }
 }
