@@ -28,11 +28,18 @@ export async function withKeptEvents<T>(
     isListed: true,
     serials: batchesOn(diskOf(machine, topic)).flatMap(({ batch }) => serialsIn(batch)),
   }));
+  // A leaf asks one of its keepers, and that keeper asks the keepers in its own directory.
+  const asked = node.host.leaf === undefined ? [] : keepers.flatMap(({ process }) => process ?? []);
+  const directories = [members, ...asked.filter(({ life }) => life.isAlive).map(({ host }) => host.members)];
   const look = () => {
-    for (const keeper of keepers) keeper.isListed &&= members.byId(keeper.machine.id) !== undefined;
+    for (const keeper of keepers)
+      keeper.isListed &&= directories.every((each) => each.byId(keeper.machine.id) !== undefined);
   };
   look();
-  const result = await call().finally(members.onChange(look));
+  const stops = directories.map((each) => each.onChange(look));
+  const result = await call().finally(() => {
+    for (const stop of stops) stop();
+  });
   const running = keepers.filter(({ process }) => process?.life.isAlive && !process.isClosing);
   const eventsOf = (some: typeof keepers) =>
     some.length === keepers.length
