@@ -57,7 +57,9 @@ interface Run {
 export class KeySelection {
   readonly #options: KeySelectionOptions;
   readonly #matches: (key: string | undefined) => boolean;
-  /** The reader's initial position, plus the events of the notices so far. */
+  /** The reader's position when the read began. */
+  readonly #initial: Position;
+  /** The ends of the branches that the reader knows from its initial position and from the notices so far. */
   readonly #told: Position;
   #leftOut: Position;
   #leftOutBytes = 0;
@@ -65,6 +67,7 @@ export class KeySelection {
   constructor(options: KeySelectionOptions) {
     this.#options = options;
     this.#matches = keyMatcher(options.key);
+    this.#initial = options.position.copy();
     this.#told = options.position.copy();
     this.#leftOut = new Position(options.position.incarnations);
   }
@@ -91,7 +94,9 @@ export class KeySelection {
   takeNotice(): Buffer | undefined {
     if (this.#leftOutBytes === 0) return undefined;
     const notice = encodeLeftOut(this.#leftOut, this.#told);
-    this.#told.merge(this.#leftOut);
+    // A merge would keep one gap for each sent batch, for as long as the read lasts.
+    for (const writer of this.#leftOut.writers)
+      for (const { incarnation, n } of this.#leftOut.endsOf(writer)) this.#told.add(writer, incarnation, 1, n);
     this.#leftOut = new Position(this.#told.incarnations);
     this.#leftOutBytes = 0;
     return notice;
@@ -114,7 +119,7 @@ export class KeySelection {
     for (const [index, { skipped, count, events }] of slices.entries()) {
       const first = batch.first + skipped;
       // The reader may begin in the middle of the batch.
-      if (this.#told.missing(batch.writer, batch.incarnation, first, first + count - 1).length === 0) continue;
+      if (this.#initial.missing(batch.writer, batch.incarnation, first, first + count - 1).length === 0) continue;
       addSlice(this.#hasWanted(events, 0) ? wanted : unwanted, index, events.length);
     }
     if (wanted.reduce((sum, { from, end }) => sum + end - from, 0) === slices.length) return false;
