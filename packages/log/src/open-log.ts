@@ -23,7 +23,8 @@ const MAX_FILE_BYTES = 64 * 1024 * 1024;
 const INDEX_BLOCK_BYTES = 256 * 1024;
 const LEAST_BLOCKS = 8;
 
-export interface LogOptions extends Partial<Omit<LogFilesOptions, "disk" | "onMissing" | "sectors" | "writer">> {
+export interface LogOptions
+  extends Partial<Omit<LogFilesOptions, "disk" | "onMissing" | "withoutReaders" | "sectors" | "writer">> {
   readonly disk: Disk;
   /** Syncs all pending appends now. Present only if the disk defers its syncs. */
   readonly syncDeferred?: (() => Promise<void>) | undefined;
@@ -91,7 +92,15 @@ export async function openLog(given: LogOptions): Promise<OpenLog> {
     resign: (batch: Batch) => (batch.id === id && !isDamaged(batch) ? signAgain(topic, batch, sign) : undefined),
   };
   const onMissing = (name: string) => handles.expire(name);
-  const files = await LogFiles.open({ sectors, writer: writerOf(id), onMissing, ...options, disk: logDisk });
+  const withoutReaders = handles.withoutReaders.bind(handles);
+  const files = await LogFiles.open({
+    sectors,
+    writer: writerOf(id),
+    onMissing,
+    withoutReaders,
+    ...options,
+    disk: logDisk,
+  });
   return { options, files, handles };
 }
 

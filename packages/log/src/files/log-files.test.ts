@@ -74,6 +74,60 @@ test.each(["closes", "begins a file"])("a log restores its deleted last file bef
   expect(await textsOf(await openLog(disk))).toEqual(["before", "after"]);
 });
 
+async function withDeletedFile() {
+  const disk = newDisk();
+  const log = await openLog(disk);
+  await log.append(Buffer.from("before"));
+  const name = log.fileNames[0]!;
+  const backup = Buffer.from(disk.bytesOf(name));
+  await disk.remove(name);
+  return { disk, log, name, backup };
+}
+
+test.each<[string, (log: Log) => Promise<void>]>([
+  ["a check", (log) => log.integrity.checkMissing()],
+  ["a new file", (log) => log.retention.beginFile()],
+])("a deleted last file comes back although the disk was full at %s", async (_, step) => {
+  const { disk, log } = await withDeletedFile();
+  disk.capacityBytes = 100;
+  await expect(step(log)).rejects.toThrow("ENOSPC");
+  await expect(log.append(Buffer.from("refused"))).rejects.toThrow("ENOSPC");
+  disk.capacityBytes = Number.POSITIVE_INFINITY;
+  await log.append(Buffer.from("after"));
+  expect(await textsOf(await openLog(disk.copy()))).toEqual(["before", "after"]);
+});
+
+test("a log writes nothing more into a deleted file that it cannot read", async () => {
+  const { disk, log, name } = await withDeletedFile();
+  disk.failsReads = (each) => each === name;
+  await expect(log.integrity.checkMissing()).rejects.toThrow("EIO");
+  await log.append(Buffer.from("after"));
+  expect(await textsOf(await openLog(disk.copy()))).toEqual(["after"]);
+});
+
+test("a log restores its last file if somebody has replaced it with an older copy", async () => {
+  const { disk, log, name, backup } = await withDeletedFile();
+  await disk.create(name, backup);
+  await log.append(Buffer.from("after"));
+  await log.close();
+  expect(await textsOf(await openLog(disk))).toEqual(["before", "after"]);
+});
+
+test("a live reader goes on in the restored file, after each deletion", async () => {
+  const disk = newDisk();
+  const log = await openLog(disk);
+  await log.append(Buffer.from("before"));
+  const reader = log.read(new Position(), { live: true });
+  await reader.next();
+  for (const first of [2, 4]) {
+    await disk.remove(log.fileNames[0]!);
+    await log.integrity.checkMissing();
+    for (const text of ["one", "two"]) await log.append(Buffer.from(text));
+    expect((await reader.next()).value).toMatchObject([{ first }, { first: first + 1 }]);
+  }
+  await log.close();
+});
+
 test("events survive if somebody deletes the files of an open log: the last file is written again, the others count as missing", async () => {
   const { till, office, disk, all } = await writerAndKeeper(20);
   for (const name of await disk.list()) await disk.remove(name);

@@ -19,7 +19,7 @@ import { BoundWriter, type EndBound } from "./end-bound.js";
 import { nextName, sequenceOf } from "./file-names.js";
 import { Following } from "./following.js";
 import { Indexes, indexHeadOf } from "./indexes.js";
-import { type Damage, encodeFileHead, type LogDisk, type LogFile, withLogFile } from "./log-file.js";
+import { type Damage, encodeFileHead, isReplaced, type LogDisk, type LogFile, withLogFile } from "./log-file.js";
 import { joinLosses, type Loss } from "./loss-format.js";
 import { describeLosses } from "./loss-periods.js";
 import type { LossRecords } from "./loss-records.js";
@@ -46,6 +46,8 @@ export class LogFiles {
   #files: LogFile[] = [];
   /** The last file, open for writing. Undefined while the log has no file that it can append to. */
   #current: DiskFile | undefined;
+  /** The content of the last file, from its deletion until it is on the disk again. Writes fail meanwhile. */
+  #unsaved: Buffer | undefined;
   /** If true, nothing more may be written to the last file, so the next write begins a new one. */
   #beginsFile = false;
   /** The file that still holds the bytes of a failed write, because cutting them off has failed too. */
@@ -290,8 +292,12 @@ export class LogFiles {
 
   /** Flushes the checksums of the last file and closes it. Nothing more is written to that file. */
   async #finish(): Promise<void> {
-    // If somebody has deleted the file, closing its handle destroys its events. A later check reports a failed rescue.
-    if (this.#current !== undefined) await this.#restoreCurrent().catch(() => {});
+    // If somebody has deleted the file, closing its handle destroys its events.
+    if ((this.#current ?? this.#unsaved) !== undefined)
+      await this.#restoreCurrent().catch((error) => {
+        if (this.#unsaved !== undefined && !this.#isClosed) throw error;
+      });
+    this.#unsaved = undefined;
     const current = this.#current;
     this.#current = undefined;
     await this.#sums?.flush();
@@ -534,12 +540,28 @@ export class LogFiles {
   async #restoreCurrent(): Promise<Set<string>> {
     const { disk } = this.#options;
     const names = new Set(await disk.list());
-    const last = this.#files.at(-1);
-    if (this.#current === undefined || last === undefined || names.has(last.name)) return names;
-    const again = await disk.create(last.name, await this.#current.read(0, last.size));
-    await this.#zeros.leave();
-    await this.#current.close();
-    this.#current = again;
+    const [last, current] = [this.#files.at(-1), this.#current];
+    if (last === undefined) return names;
+    if (current !== undefined && (!names.has(last.name) || (await isReplaced(disk, last, current)))) {
+      this.#unsaved = await current.read(0, last.size).catch((error) => {
+        this.#beginsFile = true;
+        throw error;
+      });
+      // A deleted file keeps its space until it is closed, and a full disk needs that space for the copy.
+      this.#current = undefined;
+      await this.#zeros.leave();
+      await current.close();
+    }
+    const content = this.#unsaved;
+    if (content === undefined) return names;
+    this.#current = await this.#options.withoutReaders(last.name, () =>
+      disk.create(last.name, content).catch(async (error) => {
+        // Readers would take a partial copy for damage. For the next process, a part is better than nothing.
+        if (!this.#isClosed) await disk.remove(last.name).catch(() => {});
+        throw error;
+      }),
+    );
+    this.#unsaved = undefined;
     return names.add(last.name);
   }
 

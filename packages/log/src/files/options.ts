@@ -34,4 +34,6 @@ export interface LogFilesOptions {
   readonly onDamage: (damage: Damage, lost: Position) => void;
   /** Called for each file that somebody else has deleted. */
   readonly onMissing: (name: string) => void;
+  /** Runs the work that writes a file again, while no reader has that file open. */
+  readonly withoutReaders: <T>(name: string, work: () => Promise<T>) => Promise<T>;
 }

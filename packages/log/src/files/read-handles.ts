@@ -14,6 +14,8 @@ export class ReadHandles {
   readonly #disk: Pick<Disk, "open">;
   readonly #clock: Clock;
   readonly #open = new Set<ReadHandle>();
+  /** The file that the log is writing again. */
+  #rewritten: string | undefined;
 
   constructor(disk: Pick<Disk, "open">, clock: Clock) {
     this.#disk = disk;
@@ -23,7 +25,18 @@ export class ReadHandles {
   async open(name: string): Promise<DiskFile> {
     const handle: ReadHandle = new ReadHandle(name, await this.#disk.open(name), () => this.#open.delete(handle));
     this.#open.add(handle);
+    if (name === this.#rewritten) await handle.close();
     return handle;
+  }
+
+  /**
+   * Makes all reads of a file fail with ENOENT while `work` writes that file again. The readers then open the new file.
+   * With their old handles, they would take all later events for damage, and skip them.
+   */
+  async withoutReaders<T>(name: string, work: () => Promise<T>): Promise<T> {
+    this.#rewritten = name;
+    for (const handle of this.#open) if (handle.name === name) await handle.close().catch(() => {});
+    return work().finally(() => (this.#rewritten = undefined));
   }
 
   /** Call this when a file has been deleted. */

@@ -222,6 +222,7 @@ export async function* readLog(source: LogSource, position: Position, options: R
             name,
             at,
           ));
+          gone = undefined;
           if (batches.length > 0) yield batches;
         }
       } catch (error) {
