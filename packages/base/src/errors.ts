@@ -66,6 +66,10 @@ export const MESH_ERRORS = {
     what: "iroh's native part cannot be loaded on this system",
     hint: "`mesh manual install` lists the supported systems. If yours is one of them, install again without `--omit=optional`",
   },
+  MESH_E_NODEJS_VERSION: {
+    what: "this version of Node.js would damage data",
+    hint: "install a newer version of Node.js",
+  },
   MESH_E_PORT_TAKEN: {
     what: "the address is already in use",
     hint: "stop the process that uses it, or choose another port",

@@ -22,6 +22,10 @@ const cli = new URL("../dist/cli.js", import.meta.url);
 if (major < 20 || (major === 20 && minor < 19)) {
   process.stderr.write(`meshwork needs Node 20.19 or newer; this is ${process.versions.node}\n`);
   process.exitCode = 1;
+} else if (major === 21 || (major === 22 && (minor < 3 || minor === 7))) {
+  // Node 22.7 damages text, and the other versions lack `process.getBuiltinModule`.
+  process.stderr.write(`meshwork cannot run on Node ${process.versions.node}; install Node 22.8 or newer\n`);
+  process.exitCode = 1;
 } else if (!existsSync(fileURLToPath(cli))) {
   process.stderr.write("meshwork is not built: run npm run build\n");
   process.exitCode = 1;

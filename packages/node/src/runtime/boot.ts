@@ -89,6 +89,9 @@ export interface BootHooks {
 }
 
 export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Promise<MeshNode> {
+  // The fault is in `Buffer` (https://github.com/nodejs/node/issues/54521), so it affects every text that a node writes.
+  if (process.versions.node === "22.7.0")
+    throw new MeshError("MESH_E_NODEJS_VERSION", "Node.js 22.7.0 writes letters such as é as invalid UTF-8");
   const calledAtMs = performance.now();
   const env = hooks.env ?? process.env;
   if (hooks.reportsVariables) warnOfUnknownVariables(env);
