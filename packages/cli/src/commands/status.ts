@@ -59,7 +59,7 @@ export function addStatus(program: Command, context: CommandContext): void {
       const process = `pid ${pid}, up ${duration(uptimeMs)}`;
       io.out(
         pairs([
-          ["health", healthText(cluster.health)],
+          ["health", healthText(cluster.health, node === undefined)],
           ...(problems ? problemRows(problems, moments, wantsMore ? "" : ": see `mesh status --all`") : []),
           ["alerts", node === undefined ? alertsText(cluster.alerts) : "unknown, because no console was found here"],
           ...under("sites", [
@@ -82,14 +82,15 @@ const counted = (count: number, noun: string): string =>
   `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;
 
 /** Formats the health summary. Older consoles do not send one. */
-function healthText(health: ClusterSummary["health"] | undefined): string {
+export function healthText(health: ClusterSummary["health"] | undefined, hasConsole: boolean): string {
   if (health === undefined) return UNKNOWN;
   const { text, names, labels = {}, forMs, advice, further, call } = health;
   const named = names.map((name) => siteTitle({ name, label: Object.hasOwn(labels, name) ? labels[name] : undefined }));
   const about = names.length === 0 ? "" : `: ${named.join(", ")}`;
   const since = forMs === null ? "" : `, for ${duration(forMs)}`;
   const trace = call === undefined ? "" : ` See \`mesh trace ${call.split("/")[0]}\`.`;
-  const rest = further === 0 ? "" : ` The console's page shows ${counted(further, "more problem")}.`;
+  const where = hasConsole ? "The console's page shows" : "Run `mesh console` to see";
+  const rest = further === 0 ? "" : ` ${where} ${counted(further, "more problem")}.`;
   return `${text}${about}${since}${advice === null ? "" : `. ${advice}`}${trace}${rest}`;
 }
 
