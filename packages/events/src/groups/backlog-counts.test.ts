@@ -7,7 +7,7 @@ import type { HostClock } from "../host.js";
 import { changeConsumer } from "../programs/change-request.js";
 import { rewindConsumer } from "../programs/operator.js";
 import { firstUndeliveredMs, type StoredConsumer, storedConsumers } from "../programs/undelivered.js";
-import { Sink } from "../sinks/sink.js";
+import { SINK_PROBLEMS, Sink } from "../sinks/sink.js";
 import { GroupPosition } from "../state/group-position.js";
 import { VirtualMesh, type VirtualNode } from "../testing/index.js";
 import { eventually, listEachOther } from "../testing/topic-helpers.js";
@@ -85,11 +85,11 @@ function startSink(
   target: VirtualTarget,
   marks: number[] = [],
   sinceMs?: number,
-  warn = vi.fn(),
 ) {
   const [topic, stopped] = [node.events.topic("sales"), new AbortController()];
   const progress = node.events.sinkProgress(topic, { label: "db" });
   const markComplete = async (_: unknown, untilMs: number) => void marks.push(untilMs);
+  const warn = (message: string) => node.host.problems.raise(SINK_PROBLEMS["sink-lacks-roster"], "", message);
   const sink = new Sink({
     ...{ topic, name: "db", clock: node.events.clock, random: mesh.random.fork().next, report: () => {}, sinceMs },
     mayBeDeleted: (sinceMs, signal) => node.events.missed.mayReach(topic, sinceMs, signal),
@@ -164,10 +164,12 @@ test("a sink warns once if no node keeps the roster, and records a time when a n
   VirtualMesh.test(async (mesh) => {
     const office = mesh.start("office", { keep: ["sales"] });
     await office.append("sales", "tea");
-    const [marks, warn] = [[] as number[], vi.fn()];
-    const stop = startSink(mesh, office, new VirtualTarget(mesh), marks, undefined, warn);
+    const marks: number[] = [];
+    const stop = startSink(mesh, office, new VirtualTarget(mesh), marks);
     await mesh.sleep(120_000);
-    expect(warn.mock.calls).toEqual([[expect.stringMatching(/complete_until: no running node .* keeps mesh.sites/)]]);
+    expect(office.logged.map(({ text }) => text)).toEqual([
+      expect.stringMatching(/complete_until: no running node .* keeps mesh.sites/),
+    ]);
     mesh.start("roster", { keep: ["mesh.sites"] });
     await mesh.until(() => marks.length > 0);
     await stop();
