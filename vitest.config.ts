@@ -31,6 +31,7 @@ export default defineConfig({
     setupFiles: [
       "tests/kit/file-cost.ts",
       "tests/kit/equal-bytes.ts",
+      "tests/kit/own-problems.ts",
       "tests/kit/own-timers.ts",
       "tests/kit/property-runs.ts",
       "tests/kit/waits.ts",
