@@ -18,6 +18,8 @@ const sale = (item: string) => JSON.stringify({ item });
 const SALES = [...["from the stolen till", "from the lost till", "tea"].map(sale), "not JSON", sale("cake")];
 
 describe.for(RECORDED_FLEETS)("the closed mesh in %s", (archive) => {
+  /** Since version 0.6.0, `mesh init` writes one more setting and two more rules. */
+  const hasNewerDefaults = archive !== "2699efa6.tgz";
   let fleet: ReturnType<typeof unpackFleet>;
   let office: Awaited<ReturnType<typeof fleet.office.start>>;
   let billing: MeshNode;
@@ -68,6 +70,7 @@ describe.for(RECORDED_FLEETS)("the closed mesh in %s", (archive) => {
       MESH_LABEL: ["Depot north", "remembered"],
       MESH_NODE_TYPE: ["office", "file"],
       MESH_REQUIRE_PASS: ["1", "file"],
+      ...(hasNewerDefaults && { MESH_REMOTE_ADMIN: ["clients,invitations", "file"] }),
     });
   });
 
@@ -152,8 +155,13 @@ describe.for(RECORDED_FLEETS)("the closed mesh in %s", (archive) => {
       await fleet.operator.run("rules", "photos", "--readers", "desk", "--seed", office.seed);
       await expect.poll(() => codeOf(read("photos", { last: 1 }))).toBe("MESH_E_NOT_ADMITTED");
       const keepers = ["office"];
+      const newerRules = [
+        { topic: "console.changes", keepers, writers: ["console"], readers: ["console"] },
+        { topic: "devices", keepers: ["hub", "office"] },
+      ];
       expect((await json(fleet.operator, "rules", "--seed", office.seed)).rules).toEqual([
         { topic: "*", keepers },
+        ...(hasNewerDefaults ? newerRules : []),
         { topic: "logs.*", keepers, days: 7 },
         { topic: "mesh.sites", keepers, writers: ["office"] },
         { topic: "photos", keepers, readers: ["desk"] },
