@@ -57,7 +57,7 @@ export async function showTopic(
     io.out(`and ${number(troubles.length - MAX_TROUBLES)} more failures like these\n`);
   for (const { writer, branches } of forks)
     io.out(
-      `${title(writer)} has ${branches} branches: an old backup was restored, its disk was copied, or a write failed${missing.length > 0 ? "" : ". No event is lost"}\n`,
+      `${title(writer)} has ${branches} branches: an old backup was restored, its disk was copied, or it crashed or failed during a write${missing.length > 0 ? "" : ". No event is lost"}\n`,
     );
   if (silent.length > 0) io.err(`no answer from ${silent.map((name) => title(name)).join(", ")}\n`);
 }

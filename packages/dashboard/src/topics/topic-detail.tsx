@@ -134,8 +134,8 @@ export function TopicDetail({ topic, activity, nowMs, onChange }: TopicDetailPro
       )}
       {forks.length > 0 && (
         <p>
-          An old backup was restored, a disk was copied, or a write failed, at: {forks.join(", ")}. No event is lost,
-          and readers get all branches.
+          An old backup was restored, a disk was copied, or a node crashed or failed during a write, at:{" "}
+          {forks.join(", ")}. No event is lost, and readers get all branches.
         </p>
       )}
     </div>
