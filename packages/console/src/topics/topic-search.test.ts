@@ -99,18 +99,20 @@ test("keepers can tell that the console only looks", async () => {
   expect(readings.filter(({ live, looks }) => live !== false || looks !== true)).toEqual([]);
 });
 
-/** A topic that never ends, without any pause between its events. */
+/** A topic that never ends, without any pause between its events. `ended` resolves when all its reads have ended. */
 function endless() {
+  let reads = 0;
   let end = () => {};
   const ended = new Promise<void>((resolve) => {
     end = resolve;
   });
   async function* read() {
+    reads++;
     try {
       for (let n = 1; ; n++)
         yield { id: `${n}`, time: n, from: { id: "a" }, text: () => "tea" } as unknown as TopicEvent;
     } finally {
-      end();
+      if (--reads === 0) end();
     }
   }
   return { node: { read } as unknown as MeshNode, ended };
@@ -143,11 +145,15 @@ test("a long search says how far it is, leaves time for other work, and ends whe
 
 test("only some searches run at a time", async () => {
   const { node, ended } = endless();
-  const searches = new TopicSearches(node, () => undefined, { answerMs: 1, idleMs: 200, forgottenMs: 200 });
+  const times = { answerMs: 1, idleMs: 60_000, forgottenMs: 60_000 };
+  const searches = new TopicSearches(node, () => undefined, times);
+  onTestFinished(() => {
+    times.forgottenMs = 0;
+    return ended;
+  });
   const ask = (contains: string) => searches.ask({ mesh: "mesh1", topic: "sales", contains });
   await Promise.all(["a", "b", "c", "d"].map(ask));
   await expect(ask("e")).rejects.toMatchObject({ code: "MESH_E_OVERLOADED" });
-  await ended;
 });
 
 test("a new search takes the slot of a search whose client has left, but not of one that a client polls", async () => {
