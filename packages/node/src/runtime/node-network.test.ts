@@ -1,3 +1,5 @@
+import { Problems } from "@meshwork/base";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
 import { expect, test } from "vitest";
 import type { Calls } from "../messages/calls.js";
 import type { MeshMember } from "./mesh-member.js";
@@ -16,6 +18,7 @@ test("a node of a closed mesh uses no relays that members of an open mesh name",
   const settings = { relay: undefined, relays: undefined, relayCertificates: [], discovery: [], allowOpen: false };
   const parts = {
     name: "shop.gateway.1",
+    problems: new Problems(PROCESS_CLOCK, ({ text }) => expect.fail(text)),
     options: { mesh: "shop", advertise: [], network: settings },
     swarms: [{ mesh: "shop", topic: "11" }],
     transport: { id: "ab", network, peers: () => [], peer: () => undefined, boundAddresses: () => [] },
