@@ -1,4 +1,5 @@
 import { gzipSync } from "node:zlib";
+import { findNativeCrc32c } from "@meshwork/node/parts";
 import { describe, expect, test } from "vitest";
 import { JAVA_BATCHES } from "../testing/java-batches.js";
 import { batchOf, recordsIn } from "../testing/records.js";
@@ -6,7 +7,7 @@ import { type Compression, readBatch } from "./batch.js";
 import { BatchWriter } from "./batch-writer.js";
 import { ITEM_BYTES, MAX_ITEMS, NO_BYTES } from "./bytes.js";
 import { decodeRequest, decodeRequestHeader, decodeResponse, encodeRequest, encodeResponse } from "./codec.js";
-import { crc32c, loadFastCrc32c } from "./crc32c.js";
+import { crc32c, loadFastCrc32c, useNativeCrc32c } from "./crc32c.js";
 import { decompress } from "./decompress.js";
 import { ErrorCode } from "./error-codes.js";
 import { murmur2 } from "./murmur2.js";
@@ -78,6 +79,13 @@ describe("record batches", () => {
     const before = crc32c(bytes, 3, 39_000);
     await loadFastCrc32c();
     expect(crc32c(bytes, 3, 39_000)).toBe(before);
+  });
+
+  test.runIf(findNativeCrc32c())("the native library computes the same checksums", () => {
+    const bytes = Buffer.alloc(40_000, "abcdefg");
+    useNativeCrc32c(undefined);
+    for (let start = 0; start < 17; start++)
+      expect(findNativeCrc32c()(bytes.subarray(start))).toBe(crc32c(bytes, start));
   });
 
   test("the writer produces the same bytes as the Java client, and the reader returns its records", () => {
