@@ -23,7 +23,7 @@ import { BATCH_BYTES, BATCH_EVENTS, ReadAhead, type ReadAheadOptions } from "./r
 import { type BatchLimits, type Checkpoint, type ConnectToTarget, TryLater } from "./target.js";
 import { TargetLink } from "./target-link.js";
 
-export { SINK_PROBLEMS } from "./sink-problems.js";
+export { SINK_PROBLEMS } from "../problems/sink-problems.js";
 export * from "./target.js";
 
 const CHECK_MS = 5_000;

@@ -14,8 +14,8 @@ import { MeshError, unlessAborted, withTimeout } from "@meshwork/base";
 import { jobOf } from "../../groups/jobs.js";
 import type { LeaderJob } from "../../groups/source.js";
 import { WEBHOOK_PREFIX } from "../../groups/webhook-name.js";
+import { SINK_PROBLEMS } from "../../problems/sink-problems.js";
 import type { SentEvent, WebhookLedger } from "../../programs/webhook-ledger.js";
-import { SINK_PROBLEMS } from "../sink-problems.js";
 import {
   type Checkpoint,
   KeeperAway,
