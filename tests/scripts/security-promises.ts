@@ -184,6 +184,10 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
     ["packages/transport/src/hostile.test.ts", "garbage on every tag"],
     ["packages/protocol/src/membership/hostile-bytes.test.ts", "Readable content never breaks a membership"],
   ],
+  "code injection": [
+    ["packages/events/src/values/json/shapes.test.ts", "the name %j never enters a shape"],
+    ["packages/events/src/values/json/shapes.test.ts", "a shape has a limited size"],
+  ],
   "false deaths": [["packages/protocol/src/membership/obituary-rules.test.ts", "One signature is enough"]],
   "other users of the machine": [
     ["packages/cli/src/console-client/file-owner.test.ts", "a file of another user is found"],
