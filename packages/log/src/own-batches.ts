@@ -23,8 +23,8 @@ import {
   writerOf,
 } from "./batches/batch.js";
 import { countIn, FEW_EVENTS, type OwnEvents, type PackedEvents, unpack } from "./batches/event-packer.js";
+import { hashKeyOfEvent } from "./batches/key-hashes.js";
 import { MIN_SLICES, widened } from "./batches/wide-batch.js";
-import { hashKeyOfEvent } from "./indexes/key-hashes.js";
 import type { LogOptions } from "./open-log.js";
 import type { End, Position } from "./positions/position.js";
 import { MAX_NUMBER } from "./positions/position-text.js";

@@ -13,7 +13,6 @@ import {
   sizeWithLoneKey,
   writeWithLoneKey,
 } from "@meshwork/protocol";
-import { hashKey } from "../indexes/key-hashes.js";
 import {
   BATCH_BYTES,
   BATCH_KEYS,
@@ -24,6 +23,7 @@ import {
   lengthAt,
   storedBytes,
 } from "./batch.js";
+import { hashKey } from "./key-hashes.js";
 
 const BUFFER_BYTES = HEAD_BYTES + BATCH_BYTES;
 /** One UTF-16 code unit of a string takes at most this many bytes in UTF-8. */

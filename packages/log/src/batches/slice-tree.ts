@@ -11,7 +11,7 @@ export const SIGNATURE_BYTES = 64;
 /** The size of a count of events. */
 export const COUNT_BYTES = 2;
 /** The size of the part of a header that names the writer, its incarnation, the events' numbers and their time. */
-export const NAMES_BYTES: number = HEAD_BYTES - NAMES_AT;
+const NAMES_BYTES: number = HEAD_BYTES - NAMES_AT;
 
 const hashOf = (content: Uint8Array | string): string => digest("sha256", content, "hex").slice(0, 2 * NODE_BYTES);
 

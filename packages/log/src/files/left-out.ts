@@ -7,9 +7,9 @@
  */
 import { keyMatcher, keyOf } from "@meshwork/protocol";
 import { type Batch, eventsOf } from "../batches/batch.js";
+import { hashOfFilter } from "../batches/key-hashes.js";
 import { withFile } from "../disk/disk.js";
 import { type Block, type Extent, type FileIndex, mayHaveKey } from "../indexes/file-index.js";
-import { hashOfFilter } from "../indexes/key-hashes.js";
 import { removeSpans, type Span, spanDecoder } from "../indexes/spans.js";
 import type { Position } from "../positions/position.js";
 import { type ChunkPace, type Damage, type LogFile, OpenLogFile } from "./log-file.js";

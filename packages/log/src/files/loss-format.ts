@@ -7,7 +7,7 @@
  * The length of the keys is 0xffffffff if the keys are unknown.
  */
 import { DecodeError } from "@meshwork/base";
-import { hasHash, hashOfFilter } from "../indexes/key-hashes.js";
+import { hasHash, hashOfFilter } from "../batches/key-hashes.js";
 import { Position } from "../positions/position.js";
 import { decodePosition, encodePosition } from "../positions/position-text.js";
 

@@ -1,7 +1,7 @@
 /** Reads a log from a position, in the order in which its events arrived. */
 
 import { type Batch, checked, decodeBatch, decodeUnchecked, isDamaged } from "../batches/batch.js";
-import { hashOfFilter } from "../indexes/key-hashes.js";
+import { hashOfFilter } from "../batches/key-hashes.js";
 import type { Span } from "../indexes/spans.js";
 import type { Position } from "../positions/position.js";
 import { sequenceOf } from "./file-names.js";

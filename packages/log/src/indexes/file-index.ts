@@ -5,7 +5,7 @@
  *
  * An index is derived entirely from its file. A missing or damaged index is built again.
  */
-import { hasHash } from "./key-hashes.js";
+import { hasHash } from "../batches/key-hashes.js";
 import type { Span } from "./spans.js";
 
 /**

@@ -6,8 +6,8 @@
  * the file's size.
  */
 import { type Batch, HEAD_BYTES, LENGTH_BYTES, lengthAt } from "../batches/batch.js";
+import { encodeHashes, HashSet, hashKeyOfEvent } from "../batches/key-hashes.js";
 import { type Block, type Blocks, extentOf, type FileIndex } from "./file-index.js";
-import { encodeHashes, HashSet, hashKeyOfEvent } from "./key-hashes.js";
 import { AuthorList, SpanList } from "./spans.js";
 
 /**

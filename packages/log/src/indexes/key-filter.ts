@@ -3,7 +3,7 @@
  * filter. A search for a key therefore reads only one disk page of the filter, however many keys the file has. The
  * false-positive rate is about 1 %.
  */
-import { HASH_BYTES } from "./key-hashes.js";
+import { HASH_BYTES } from "../batches/key-hashes.js";
 
 const WORD_BYTES = 4;
 /**
