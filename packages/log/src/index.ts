@@ -56,6 +56,7 @@ export * from "./positions/position-text.js";
 export * from "./positions/position-weight.js";
 export * from "./positions/range-set.js";
 export * from "./positions/ranges.js";
+export type { TimeShift } from "./restamped-batches.js";
 export { LogRetention } from "./retention.js";
 export { decodeChecked, withChecksum } from "./stored/checksum.js";
 export { smallFileAt } from "./stored/editable-file.js";

@@ -192,8 +192,8 @@ export class LogWriter {
     });
   }
 
-  flush(): Promise<void> {
-    return this.#turns.run(() => this.#storeOwn([]));
+  flush(beforeNext?: () => void): Promise<void> {
+    return this.#turns.run(() => this.#storeOwn([]).finally(beforeNext));
   }
 
   #storeOwn(batches: readonly Batch[]): Promise<void> {

@@ -35,6 +35,7 @@ import { type LogOptions, type OpenLog, openLog } from "./open-log.js";
 import { OwnBatches } from "./own-batches.js";
 import { Position } from "./positions/position.js";
 import { gateOf, type PositionGate } from "./positions/position-weight.js";
+import { Restamping } from "./restamping.js";
 import { LogRetention } from "./retention.js";
 import { skippedEvents } from "./skipped-events.js";
 
@@ -255,9 +256,21 @@ export class Log implements PositionGate {
     return this.#writer.appendAfter(events, send);
   }
 
-  /** Resolves when all events that are queued or being written now are on the local disk and in `seen`. */
-  flush(): Promise<void> {
-    return this.#writer.flush();
+  /**
+   * Resolves when all events that are queued or being written now are on the local disk and in `seen`. `beforeNext` is
+   * called before any later event gets its time.
+   */
+  flush(beforeNext?: () => void): Promise<void> {
+    return this.#writer.flush(beforeNext);
+  }
+
+  /** Lets `work` correct the times of this node's events. Deletions and `close` wait until it has ended. */
+  restamp(work: (restamping: Restamping) => Promise<void>): Promise<void> {
+    const checkOpen = () => this.#writer.checkOpen();
+    return this.#files.deletions.between(async () => {
+      checkOpen();
+      await work(new Restamping(this.#open, this.#self, checkOpen));
+    });
   }
 
   get isClosed(): boolean {

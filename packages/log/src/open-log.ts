@@ -36,6 +36,8 @@ export interface LogOptions
   readonly verify?: Verify | undefined;
   /** Whether the log may write wide batches now. It asks before each write with many keys. Default: never. */
   readonly mayWiden?: () => boolean;
+  /** Returns the time for this node's batches from the event number `first` on. Default: `now`. */
+  readonly stamp?: (incarnation: string, first: number) => number;
   /** Called when the node `id` was cloned together with its memory, and both clones write events. */
   readonly onCopied?: (id: string) => void;
   /** Called after each write of events, with the error if the write has failed. */
@@ -61,6 +63,7 @@ export async function openLog(given: LogOptions): Promise<OpenLog> {
     indexBlockBytes: Math.min(INDEX_BLOCK_BYTES, (given.maxFileBytes ?? MAX_FILE_BYTES) / LEAST_BLOCKS),
     indexCache: new IndexCache(),
     now: Date.now,
+    stamp: given.now ?? Date.now,
     clock: REAL_CLOCK,
     guard: NO_GUARD,
     randomIncarnation: () => randomBytes(INCARNATION_BYTES).toString("hex"),

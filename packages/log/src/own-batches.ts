@@ -118,10 +118,10 @@ export class OwnBatches {
 
   /** Turns the drafts into the batches that follow the batch `previous`. */
   #seal(drafts: readonly Draft[], previous: Run): Batch[] {
-    const { topic, id, sign, now } = this.#options;
+    const { topic, id, sign, stamp } = this.#options;
     const { incarnation, origin } = previous;
     let { last, hash: before } = previous;
-    const timeMs = Math.min(Math.max(0, Math.floor(now())), MAX_NUMBER);
+    const timeMs = Math.min(Math.max(0, Math.floor(stamp(incarnation, last + 1))), MAX_NUMBER);
     return drafts.map((draft) => {
       const batch = sealBatch(topic, draft, { id, incarnation, origin, first: last + 1, timeMs, before }, sign);
       last = batch.last;

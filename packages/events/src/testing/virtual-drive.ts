@@ -191,6 +191,7 @@ export class VirtualDrive {
         if (found()?.texts.has(name)) this.#checkWritable();
         if (!(life.isAlive && found()?.texts.delete(name))) await disk().remove(name);
       },
+      rename: (name, newName) => diskOf(this.#make(path).disk, life, this.#clock).rename(name, newName),
       space: async () => space(),
       readText: (name) => later(() => readText(name)),
       readTextSync: readText,

@@ -101,7 +101,7 @@ function join(drafts: readonly Draft[]): Draft {
   return { bytes: memory.subarray(0, memory.writeUInt8(drafts.length, at + SIGNATURE_BYTES)), count, signSlices };
 }
 
-function signSlices(topic: string, bytes: Buffer, sign: Sign): void {
+export function signSlices(topic: string, bytes: Buffer, sign: Sign): void {
   secondSignatureOf(bytes).set(sign(claimInput(topic, claimOfSlices(namesOf(bytes), slicesOf(bytes)!))));
 }
 

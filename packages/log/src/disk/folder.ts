@@ -45,6 +45,8 @@ export interface Folder extends BufferingDisk {
    * survive a power failure. Use `isDurable` only for files that rarely change. `SmallFile` adds a checksum.
    */
   replaceTextSync(name: string, text: string, options?: ReplaceOptions): void;
+  /** Renames a file that `create` has made, in one step. Resolves when the new name would survive a power failure. */
+  rename(name: string, newName: string): Promise<void>;
   /** Renames a text file, and blocks until the new name would survive a power failure. */
   renameTextSync(name: string, newName: string): void;
   /** Removes a text file if it exists, and blocks until the removal would survive a power failure. */
@@ -100,6 +102,11 @@ export class NodeFolder extends NodeDisk implements Folder {
 
   replaceTextSync(name: string, text: string, { isDurable = false, ownedLike = name }: ReplaceOptions = {}): void {
     replaceFile(join(this.path, name), text, { isDurable, ownedLike: join(this.path, ownedLike) });
+  }
+
+  async rename(name: string, newName: string): Promise<void> {
+    await rename(join(this.path, name), join(this.path, newName));
+    await syncDirectory(this.path);
   }
 
   renameTextSync(name: string, newName: string): void {

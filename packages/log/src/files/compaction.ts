@@ -22,7 +22,7 @@ const MAX_BATCHES = 1_000_000;
  * A compaction reads one full batch at a time, or as many small batches. Decoding a larger chunk takes so long that V8
  * moves the chunk and its batches to the old generation, where they stay until a full collection.
  */
-const SMALL_CHUNKS: ChunkPace = {
+export const SMALL_CHUNKS: ChunkPace = {
   chunkBytes: BATCH_BYTES + HEAD_BYTES,
   beforeChunk: async () => {},
   beforeLargeBatch: async () => {},

@@ -391,6 +391,11 @@ export class Deletions {
     await removing;
   }
 
+  /** Runs `work` while no file is deleted or compacted. */
+  between<T>(work: () => Promise<T>): Promise<T> {
+    return this.#deleting.run(work);
+  }
+
   /** Resolves when the queued deletions have ended. Only then may another process open the log. */
   async idle(): Promise<void> {
     await this.#deciding.idle();

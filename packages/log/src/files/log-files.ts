@@ -172,6 +172,10 @@ export class LogFiles {
     return Math.min(this.#options.now(), this.#newestMs) - timeMs;
   }
 
+  betweenWrites<T>(work: () => Promise<T>): Promise<T> {
+    return this.#exclusively(work);
+  }
+
   #exclusively<T>(work: () => Promise<T>): Promise<T> {
     const done = this.#writing.then(work);
     this.#writing = done.catch(() => {});

@@ -46,7 +46,7 @@ const ROWS = {
   "inbox-part": { place: "data", path: "inbox/**.part", recovery: "runtime" },
   "inbox-file": { place: "data", path: "inbox/**", recovery: "only-here" },
   "unfinished-restore": { place: "data", path: "{,topics/**/}.restoring/**", recovery: "runtime" },
-  "unfinished-write": { place: "data", path: "**.{new,tmp}", recovery: "runtime" },
+  "unfinished-write": { place: "data", path: "**.{new,tmp,restamped}", recovery: "runtime" },
   "damaged-file": { place: "data", path: "**.damaged", recovery: "cache" },
 
   // The folder of a topic's log.

@@ -1,6 +1,9 @@
 /** Models the life of a process on a simulated machine. After a crash, no operation of the process ever finishes. */
 import type { BufferingDisk, Disk, DiskFile } from "../disk/disk.js";
+import type { Folder } from "../disk/folder.js";
 import type { VirtualClock } from "./virtual-clock.js";
+
+type WholeDisk = BufferingDisk & Pick<Folder, "rename">;
 
 export interface Life {
   isAlive: boolean;
@@ -21,7 +24,7 @@ export interface Life {
 export const forever = (): Promise<never> => new Promise(() => {});
 
 /** Wraps a simulated disk, so that writes take time and a crashed process can no longer use the disk. */
-export function diskOf(disk: Disk & Partial<BufferingDisk>, life: Life, clock: VirtualClock): BufferingDisk {
+export function diskOf(disk: Disk & Partial<WholeDisk>, life: Life, clock: VirtualClock): WholeDisk {
   const run = async <T>(work: () => Promise<T>): Promise<T> => {
     if (!life.isAlive) return forever();
     try {
@@ -49,6 +52,7 @@ export function diskOf(disk: Disk & Partial<BufferingDisk>, life: Life, clock: V
   });
   return {
     list: () => run(() => disk.list()),
+    rename: (name, newName) => run(() => disk.rename!(name, newName)),
     create: (name, content) => run(async () => fileOf(await disk.create(name, content))),
     open: (name) => run(async () => fileOf(await disk.open(name))),
     // A write that is not synced takes no time.

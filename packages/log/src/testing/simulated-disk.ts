@@ -229,6 +229,14 @@ export class SimulatedDisk implements BufferingDisk {
     this.#removed.delete(name);
   }
 
+  async rename(name: string, newName: string): Promise<void> {
+    await this.#operate();
+    this.#checkWritable();
+    const content = this.#files.get(name);
+    if (content === undefined) throw failure("ENOENT", name);
+    this.#files.set(newName, content).delete(name);
+  }
+
   #fileOf(name: string, content: Content, isBuffered = false): DiskFile {
     return {
       size: async () => {

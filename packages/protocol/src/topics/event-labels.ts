@@ -9,6 +9,9 @@ import type { EventSource } from "./derived-event.js";
  */
 export const APPENDED_FOR_HEADER = "appended-for";
 
+/** The values of the label `fixedTimes`: only the due time is fixed, or all times are. */
+export const FIXED_TIMES = { due: 1, all: 2 } as const;
+
 export interface EventLabels {
   readonly key?: string | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
@@ -18,6 +21,8 @@ export interface EventLabels {
   readonly notBeforeMs?: number | undefined;
   /** The time of a change in a table. The change with the latest time wins. */
   readonly changedAtMs?: number | undefined;
+  /** Says which times do not come from the writer's clock, so that a correction of that clock must not move them. */
+  readonly fixedTimes?: number | undefined;
   /** In a derived topic, this field identifies the source events from which the event was made. */
   readonly source?: EventSource | undefined;
   /**

@@ -29,7 +29,9 @@ import {
   quickKeyOffset,
   quickSize,
   quickWrite,
+  timeSize,
   type ViewSource,
+  writePadded,
 } from "./quick-event.js";
 
 export { TAG as LABEL_TAG, varintSize, writeVarint } from "./quick-event.js";
@@ -59,18 +61,29 @@ const headerField: Field<readonly [string, string]> = mapped(
   ({ key, value }) => [key, value],
   ([key, value]) => ({ key, value }),
 );
+function time(number: number): Field<number> {
+  const plain = uint(number);
+  const write: Field<number>["write"] = (writer, timeMs) => {
+    if (!Number.isSafeInteger(timeMs) || timeMs < 0) return plain.write(writer, timeMs);
+    const bytes = new Uint8Array(timeSize(timeMs));
+    writePadded(bytes, 0, timeMs);
+    writer.uint32(plain.tag).raw(bytes);
+  };
+  return { ...plain, write };
+}
 const EVENT = new Message({
   body: optional(bytesField(1)),
   key: optional(text(2, MAX_KEY_BYTES, "key", isKey, "the key is not valid")),
   headers: list(EVENT_LIMITS.headers, "headers", headerField),
-  expiresAtMs: optional(uint(4)),
-  changedAtMs: optional(uint(5)),
+  expiresAtMs: optional(time(4)),
+  changedAtMs: optional(time(5)),
   source: optional(sourceField(6, MAX_MESSAGE_BYTES)),
   isOfProgram: optional(flag(7)),
   appendedFor: optional(nodeId(8, "node")),
   hasOwnRequestName: optional(flag(9)),
   kafka: optional(bytesField(10)),
-  notBeforeMs: optional(uint(11)),
+  notBeforeMs: optional(time(11)),
+  fixedTimes: optional(uint(13)),
 });
 
 /**

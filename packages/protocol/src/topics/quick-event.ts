@@ -21,6 +21,7 @@ export const TAG = {
   kafka: 0x52,
   notBeforeMs: 0x58,
   slices: 0x62,
+  fixedTimes: 0x68,
   name: 0x0a,
   value: 0x12,
 } as const;
@@ -76,6 +77,21 @@ export function writeVarint(to: Uint8Array, at: number, value: number): number {
   return end;
 }
 
+/**
+ * The times from 1971 to 2109 take six bytes. An earlier time is padded to that size, so that the time of a clock that
+ * was not set can be corrected in place.
+ */
+export const timeSize = (timeMs: number): number => (timeMs < 2 ** 42 ? 6 : varintSize(timeMs));
+
+/** Writes a varint of exactly `size` bytes, and returns the offset after it. */
+export function writePadded(to: Uint8Array, at: number, value: number, size: number = timeSize(value)): number {
+  for (let end = writeVarint(to, at, value); end < at + size; end++) {
+    to[end - 1]! |= CHUNK;
+    to[end] = 0;
+  }
+  return at + size;
+}
+
 const textSize = (text: string): number => 1 + varintSize(text.length) + text.length;
 
 function writeText(to: Uint8Array, at: number, tag: number, text: string): number {
@@ -120,10 +136,11 @@ export function quickSize(body: Uint8Array | undefined, labels: EventLabels): nu
     const inner = textSize(name) + textSize(value);
     size += 1 + varintSize(inner) + inner;
   }
-  if (expiresAtMs !== undefined) size += 1 + varintSize(expiresAtMs);
-  if (changedAtMs !== undefined) size += 1 + varintSize(changedAtMs);
+  if (expiresAtMs !== undefined) size += 1 + timeSize(expiresAtMs);
+  if (changedAtMs !== undefined) size += 1 + timeSize(changedAtMs);
   if (kafka !== undefined) size += bytesSize(kafka);
-  if (notBeforeMs !== undefined) size += 1 + varintSize(notBeforeMs);
+  if (notBeforeMs !== undefined) size += 1 + timeSize(notBeforeMs);
+  if (labels.fixedTimes !== undefined) size += 1 + varintSize(labels.fixedTimes);
   return size;
 }
 
@@ -142,16 +159,20 @@ export function quickWrite(bytes: Uint8Array, from: number, body: Uint8Array | u
   }
   if (expiresAtMs !== undefined) {
     bytes[at] = TAG.expiresAtMs;
-    at = writeVarint(bytes, at + 1, expiresAtMs);
+    at = writePadded(bytes, at + 1, expiresAtMs);
   }
   if (changedAtMs !== undefined) {
     bytes[at] = TAG.changedAtMs;
-    at = writeVarint(bytes, at + 1, changedAtMs);
+    at = writePadded(bytes, at + 1, changedAtMs);
   }
   if (kafka !== undefined) at = writeBytes(bytes, at, TAG.kafka, kafka);
   if (notBeforeMs !== undefined) {
     bytes[at] = TAG.notBeforeMs;
-    writeVarint(bytes, at + 1, notBeforeMs);
+    at = writePadded(bytes, at + 1, notBeforeMs);
+  }
+  if (labels.fixedTimes !== undefined) {
+    bytes[at] = TAG.fixedTimes;
+    writeVarint(bytes, at + 1, labels.fixedTimes);
   }
 }
 
@@ -200,7 +221,7 @@ function asciiOf(bytes: Uint8Array, from: number, end: number): string | undefin
  * Reads the fields of one encoded event. Sets `isBroken` if the event needs the slower, general decoder in
  * labelled-event.ts. Each decoding call creates its own reader.
  */
-class Reader {
+export class Reader {
   readonly #bytes: Uint8Array;
   readonly #limit: number;
   at: number;
@@ -323,6 +344,7 @@ export function quickDecode(
   let changedAtMs: number | undefined;
   let kafka: Uint8Array | undefined;
   let notBeforeMs: number | undefined;
+  let fixedTimes: number | undefined;
   let count = 0;
   while (reader.at < limit && !reader.isBroken) {
     const tag = bytes[reader.at++]!;
@@ -342,9 +364,10 @@ export function quickDecode(
     } else if (tag === TAG.expiresAtMs && expiresAtMs === undefined) expiresAtMs = reader.varint();
     else if (tag === TAG.changedAtMs && changedAtMs === undefined) changedAtMs = reader.varint();
     else if (tag === TAG.notBeforeMs && notBeforeMs === undefined) notBeforeMs = reader.varint();
+    else if (tag === TAG.fixedTimes) fixedTimes = reader.varint();
     else if (tag === TAG.slices) reader.at = reader.end();
     else return undefined;
   }
   if (reader.isBroken) return undefined;
-  return { body, key, headers, expiresAtMs, changedAtMs, kafka, notBeforeMs };
+  return { body, key, headers, expiresAtMs, changedAtMs, kafka, notBeforeMs, fixedTimes };
 }

@@ -1,0 +1,39 @@
+/** Moves the times in an encoded event when its writer's clock turns out to have been wrong. The event keeps its size. */
+import { FIXED_TIMES } from "./event-labels.js";
+import { decodeEvent, isLabelled, MARKER_BYTES, MAX_TIME_MS } from "./labelled-event.js";
+import { Reader, TAG, writePadded } from "./quick-event.js";
+
+const WIRE_TYPE_MASK = 7;
+
+/**
+ * Changes the event in place. The ends of its lifetime and of its delay move by `byMs`, and `moveChange` returns the new
+ * time of its change. A derived event and a Kafka record may be copies of earlier events, so their times stay.
+ */
+export function moveTimes(event: Uint8Array, byMs: number, moveChange: (changedAtMs: number) => number): void {
+  if (!isLabelled(event)) return;
+  const { expiresAtMs, notBeforeMs, changedAtMs, fixedTimes, source, kafka } = decodeEvent(event);
+  if ((expiresAtMs ?? notBeforeMs ?? changedAtMs) === undefined) return;
+  if ((source ?? kafka) !== undefined || fixedTimes === FIXED_TIMES.all) return;
+  for (const reader = new Reader(event, MARKER_BYTES); reader.at < event.length && !reader.isBroken; ) {
+    const tag = reader.varint();
+    if ((tag & WIRE_TYPE_MASK) !== 0) {
+      reader.at = reader.end();
+      continue;
+    }
+    const [at, value] = [reader.at, reader.varint()];
+    const isLength = tag === TAG.expiresAtMs || (tag === TAG.notBeforeMs && fixedTimes !== FIXED_TIMES.due);
+    if (reader.isBroken || !(isLength || tag === TAG.changedAtMs)) continue;
+    const [size, movedMs] = [reader.at - at, isLength ? value + byMs : moveChange(value)];
+    writePadded(event, at, Math.max(0, Math.min(movedMs, MAX_TIME_MS, 2 ** (7 * size) - 1)), size);
+  }
+}
+
+/**
+ * Returns the true time of a change that was written when the wrong clock showed `clockMs`. A change is ahead of that
+ * clock if it had to override an earlier change. Such a lead must not carry it into the future, and a clock that was
+ * behind must not make it lose against that earlier change. Changes keep their order, or get equal times.
+ */
+export function movedChangeTime(changedAtMs: number, clockMs: number, byMs: number): number {
+  const movedMs = Math.min(changedAtMs, clockMs) + byMs;
+  return byMs < 0 ? movedMs : Math.max(changedAtMs, movedMs);
+}
