@@ -75,16 +75,6 @@ export const KAFKA_PROBLEMS = problemKinds({
     advice: "Remove the cause that the message names.",
     ends: "the progress is published, or the group or its topic is deleted",
   },
-  "kafka-clock-behind": {
-    code: "MESH_E_CLOCK",
-    policy: "condition",
-    severity: "warning",
-    warningName: "MeshworkWarning",
-    meaning:
-      "The clock is behind a record of a compacted Kafka topic. New values can then win against newer values from other nodes.",
-    advice: "Check the machine's clock.",
-    ends: "the clock has reached the record's time, or the topic is deleted",
-  },
   "kafka-partitions-differ": {
     code: "MESH_E_BAD_OPTION",
     policy: "mistake",
@@ -156,14 +146,6 @@ export const KAFKA_PROBLEMS = problemKinds({
     warningName: "MeshworkWarning",
     meaning: "A Kafka consumer has read a compacted topic whose keys may be in two partitions.",
     advice: "Give the producers Java's partitioner.",
-  },
-  "kafka-values-withheld": {
-    code: "MESH_E_CLOCK",
-    policy: "incident",
-    severity: "warning",
-    warningName: "MeshworkWarning",
-    meaning: "A Kafka consumer has not got a value, because an earlier value of its key has a time in the future.",
-    advice: "Check the clocks of the nodes, and set the key again through a table.",
   },
   "kafka-commits-ended": {
     code: "MESH_E_CLIENTS",

@@ -9,7 +9,8 @@
  */
 import { invariant, MeshError } from "@meshwork/base";
 import { type Batch, HEAD_BYTES, MAX_BATCH_BYTES, MAX_EVENT_BYTES } from "./batches/batch.js";
-import { countIn, type PackedEvents, sizeIn } from "./batches/event-packer.js";
+import { countIn, type OwnEvents, type PackedEvents, sizeIn } from "./batches/event-packer.js";
+import type { ChangeTimes } from "./changes/change-times.js";
 import { BatchAdmission, type MayGrow } from "./files/batch-admission.js";
 import { Arrivals, CommitQueue, type Queued } from "./files/commit-queue.js";
 import type { LogFiles } from "./files/log-files.js";
@@ -122,6 +123,7 @@ export class LogWriter {
   readonly #queue: CommitQueue<Item>;
   readonly #files: LogFiles;
   readonly #own: OwnBatches;
+  readonly #changeTimes: ChangeTimes | undefined;
   readonly #hooks: WriteHooks;
   /** Wakes the reads that wait for new events. */
   readonly #notify: () => void;
@@ -133,10 +135,11 @@ export class LogWriter {
   #pushesEarly = true;
   readonly #turns = new Turns(MAX_WAITING_BYTES);
 
-  constructor({ options, files }: OpenLog, own: OwnBatches, hooks: WriteHooks, notify: () => void) {
+  constructor({ options, files, changeTimes }: OpenLog, own: OwnBatches, hooks: WriteHooks, notify: () => void) {
     this.#options = options;
     this.#files = files;
     this.#own = own;
+    this.#changeTimes = changeTimes;
     this.#hooks = hooks;
     this.#notify = notify;
     this.#queue = new CommitQueue({
@@ -160,7 +163,8 @@ export class LogWriter {
     if (this.isClosed) return void done(this.#closed(), "", 0);
     if (this.#turns.isTaken) return void this.#addAfterTurn(events, staysUntilStored, done, series);
     this.#queue.add(new OwnItem(events, staysUntilStored, done, series));
-    if (!(events instanceof Uint8Array)) this.#own.sealAhead(this.#waitingEvents());
+    if (!(events instanceof Uint8Array) && this.#changeTimes?.leavesAlone() !== false)
+      this.#own.sealAhead(this.#waitingEvents());
   }
 
   *#waitingEvents(): Generator<Uint8Array | PackedEvents> {
@@ -177,7 +181,8 @@ export class LogWriter {
       // Wait for the appends that are already queued, so that their events are numbered first.
       await this.#storeOwn([]);
       if (this.#files.rescue.hidesEvents) await this.#files.rescue.attempt(true);
-      const batches = this.#own.next(events);
+      await this.#changeTimes?.search();
+      const batches = this.#seal(events);
       const final = batches.at(-1)!;
       try {
         await send(batches);
@@ -242,6 +247,8 @@ export class LogWriter {
   async #commit(items: readonly Item[]): Promise<void> {
     if (this.#files.rescue.hidesEvents && items.some((item) => item instanceof OwnItem))
       await this.#files.rescue.attempt(true);
+    const searching = this.#changeTimes?.search();
+    if (searching !== undefined) await searching;
     const own = items.filter((item): item is OwnItem => item instanceof OwnItem && item.admit());
     const copies = new Map<string, Batch>();
     let haveReturned = false;
@@ -254,7 +261,7 @@ export class LogWriter {
       }
     }
     const batches = [...copies.values()];
-    if (own.length > 0) batches.push(...this.#own.next(own.map(({ events }) => events)));
+    if (own.length > 0) batches.push(...this.#seal(own.map(({ events }) => events)));
     if (batches.length === 0) return;
     // Record the arrival time before readers can see the batches. A read of only new events may begin during the write,
     // and uses the arrival times to decide which events are new.
@@ -263,6 +270,7 @@ export class LogWriter {
     const { syncDeferred } = this.#options;
     const sync = syncDeferred !== undefined && own.some(({ mustSync }) => mustSync) ? syncDeferred : undefined;
     await this.#write(batches, own, sync);
+    this.#changeTimes?.stored(batches, this.#own.incarnation);
     if (haveReturned) this.#hooks.onOwnEventsRestored();
     if (own.length > 0) {
       const final = batches.at(-1)!;
@@ -278,6 +286,10 @@ export class LogWriter {
       this.#hooks.onAppended();
     }
     this.#notify();
+  }
+
+  #seal(events: readonly OwnEvents[]): Batch[] {
+    return this.#own.next(this.#changeTimes?.dated(events, this.#own.incarnation === undefined) ?? events);
   }
 
   #has({ writer, incarnation, first, last }: Batch): boolean {

@@ -18,6 +18,7 @@
 import type { MeshError } from "@meshwork/base";
 import { type Batch, isSigned, writerOf } from "./batches/batch.js";
 import type { PackedEvents } from "./batches/event-packer.js";
+import type { ChangeTimes } from "./changes/change-times.js";
 import type { MayGrow } from "./files/batch-admission.js";
 import { sequenceOf } from "./files/file-names.js";
 import type { Following } from "./files/following.js";
@@ -51,6 +52,7 @@ export class Log implements PositionGate {
   readonly isSigned: (batch: Batch) => boolean;
   readonly retention: LogRetention;
   readonly integrity: LogIntegrity;
+  readonly changeTimes: ChangeTimes | undefined;
   readonly #open: OpenLog;
   readonly #files: LogFiles;
   readonly #writer: LogWriter;
@@ -72,6 +74,7 @@ export class Log implements PositionGate {
     const notify = () => this.#notify();
     this.#open = open;
     this.#files = files;
+    this.changeTimes = open.changeTimes;
     this.#self = writerOf(options.id);
     this.isSigned = (batch) => options.verify !== undefined && isSigned(options.topic, batch, options.verify);
     this.own = new OwnBatches(options, files.seen);
@@ -363,6 +366,7 @@ export class Log implements PositionGate {
   /** Stores the events that are still queued, and then closes the log. */
   async close(): Promise<void> {
     await this.#writer.close();
+    await this.changeTimes?.close();
     await this.#files.close();
     if (this.following.follower !== undefined) await this.following.follower.close();
     this.#notify();

@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { MeshError, REAL_CLOCK } from "@meshwork/base";
 import type { Verify } from "@meshwork/protocol";
 import { type Batch, isDamaged, isSigned, signAgain, writerOf } from "./batches/batch.js";
+import { ChangeTimes, type ChangeTimesOptions } from "./changes/change-times.js";
 import { BadSectors } from "./disk/bad-sectors.js";
 import type { Disk } from "./disk/disk.js";
 import { NO_GUARD } from "./files/deletion-guard.js";
@@ -42,6 +43,8 @@ export interface LogOptions
   readonly onCopied?: (id: string) => void;
   /** Called after each write of events, with the error if the write has failed. */
   readonly onWritten?: (error?: Error) => void;
+  /** Without this option, the log stores each event as it is, whatever the times of its key's earlier changes. */
+  readonly changeTimes?: ChangeTimesOptions | undefined;
 }
 
 /** What the parts of an open log share. */
@@ -49,6 +52,7 @@ export interface OpenLog {
   readonly options: Required<LogOptions>;
   readonly files: LogFiles;
   readonly handles: ReadHandles;
+  readonly changeTimes: ChangeTimes | undefined;
 }
 
 export async function openLog(given: LogOptions): Promise<OpenLog> {
@@ -56,6 +60,7 @@ export async function openLog(given: LogOptions): Promise<OpenLog> {
     keeps: undefined,
     bound: undefined,
     verify: undefined,
+    changeTimes: undefined,
     syncDeferred: undefined,
     maxFileBytes: MAX_FILE_BYTES,
     wantsZeros: () => false,
@@ -104,7 +109,8 @@ export async function openLog(given: LogOptions): Promise<OpenLog> {
     ...options,
     disk: logDisk,
   });
-  return { options, files, handles };
+  const changeTimes = options.changeTimes && new ChangeTimes(options.changeTimes, options, files);
+  return { options, files, handles, changeTimes };
 }
 
 export function diskError({ topic }: LogOptions, cause: unknown, mayHaveRun = false): MeshError {

@@ -66,6 +66,8 @@ export class Appender {
    */
   #resuming: Promise<void> | undefined;
   #askingAgain: Promise<void> | undefined;
+  /** True until the keepers were asked, if the log has opened with keys in the future. Their times may have moved on. */
+  #hasOldTimes: boolean;
   readonly #copies = new Copies();
   /** The number of appends that are waiting in `#prepare` for a keeper's answer or for free space. */
   #preparing = 0;
@@ -75,7 +77,12 @@ export class Appender {
   constructor(replicator: Replication) {
     this.#replicator = replicator;
     this.#options = replicator.options;
+    this.#hasOldTimes = this.#options.log.changeTimes?.isAhead === true;
     this.#options.log.onTake = () => this.#copies.seal();
+  }
+
+  get #isResumed(): boolean {
+    return this.#options.log.hasWritten && !this.#hasOldTimes;
   }
 
   /** The error with which all keepers refuse this node's events, if they do. */
@@ -110,7 +117,7 @@ export class Appender {
     const isRefused = !keeps && this.#refusal !== undefined;
     // Store the events at once only if no earlier append is still waiting in `#prepare`, because events must stay in
     // order.
-    if (log.hasWritten && hasSpace && !isRefused && this.#preparing === 0) return void this.#store(events, how, done);
+    if (this.#isResumed && hasSpace && !isRefused && this.#preparing === 0) return void this.#store(events, how, done);
     this.#preparing++;
     const earlier = this.#prepared;
     const ended = this.#prepare(how.timeoutMs)
@@ -143,8 +150,8 @@ export class Appender {
 
   /** Rejects if no event can be appended now. */
   async #prepare(timeoutMs: number): Promise<void> {
-    const { log, keeps } = this.#options;
-    if (!log.hasWritten) {
+    const { keeps } = this.#options;
+    if (!this.#isResumed) {
       this.#resuming ??= this.#resumeNumbering();
       await this.#resuming;
     } else if (this.#askingAgain !== undefined || (!keeps && this.#refusal)) {
@@ -218,7 +225,7 @@ export class Appender {
     const { log, clock, mayFindKeepers } = this.#options;
     const untilMs = clock.nowMs() + RESUME_WAIT_MS;
     const not = new Set<string>();
-    const isOver = () => clock.nowMs() >= untilMs || log.hasWritten;
+    const isOver = () => clock.nowMs() >= untilMs || this.#isResumed;
     const end = new AbortController();
     const cancel = this.#replicator.deadlines.after(RESUME_WAIT_MS, () => end.abort());
     while (!isOver() && (mayFindKeepers() || this.#replicator.keepers.some(({ id }) => !not.has(id)))) {
@@ -228,9 +235,10 @@ export class Appender {
       // If this keeper does not answer or refuses, try the next keeper.
       const kept = await this.#ask(keeper, end.signal);
       if (kept === undefined) continue;
-      log.own.goOnAfter(kept);
+      if (!log.hasWritten || !this.#hasOldTimes) log.own.goOnAfter(kept);
       break;
     }
+    this.#hasOldTimes = false;
     cancel();
   }
 

@@ -48,7 +48,7 @@ export async function askKeeper(
             encodeTopicRead({ topic, after: encodePosition(log.seen), live: false, isKeeper: true }),
           ];
     const opening = network.open(keeper, operation, body);
-    const has = await withChannel(opening, signal ?? timeout.signal, (channel) => readHas(channel, incarnations));
+    const has = await withChannel(opening, signal ?? timeout.signal, (channel) => readHas(channel, incarnations, log));
     return { has, isRefused: false };
   } catch (error) {
     return { error, isRefused: refusalIn(error) !== undefined };

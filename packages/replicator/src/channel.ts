@@ -242,10 +242,11 @@ export async function readAnswer(channel: Channel, sink: AnswerSink): Promise<vo
  * Resolves with a keeper's report of which events it has from each writer. The channel must belong to a read request
  * that had the flag `isKeeper` set. The batches that follow the report are ignored.
  */
-export function readHas(channel: Channel, incarnations: Incarnations): Promise<KeeperHas> {
+export function readHas(channel: Channel, incarnations: Incarnations, log?: Log): Promise<KeeperHas> {
   channel.end();
   return new Promise((resolve, reject) => {
     const seen = (theirs: TopicSeen) => {
+      log?.changeTimes?.learn(theirs.futureKeys);
       resolve(decodeHas(theirs, incarnations));
       return undefined;
     };

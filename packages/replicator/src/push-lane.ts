@@ -119,6 +119,7 @@ export class PushLane extends Lane {
       outbox.bytesOf = bytesToSend(answer.partial);
     }
     this.#confirmed = seen;
+    log.changeTimes?.learn(answer.futureKeys);
     this.#mayWaitMs = this.policy.bufferMs(answer.mayWaitMs ?? 0);
     // The keeper's answer says how long this node may buffer events before it sends them. If that time is 0, send the
     // buffered events now. A keeper answers with 0 while it serves a live read.

@@ -55,6 +55,8 @@ const MAY_WAIT_MS = 250;
 /** A live reader reports at this interval how many events its program has consumed, if that number has changed. */
 const TAKEN_EVERY_MS = 2_000;
 const LEAF_TAKEN_EVERY_MS = 60_000;
+/** A leaf pays for its data, so one answer tells it of only this many keys in the future, which take 1 kB. */
+const LEAF_FUTURE_KEYS = 100;
 /**
  * A topic can have at most `MAX_WRITERS` writers. This many of these slots are reserved for nodes that push their own
  * events. Without the reserve, one node could fill all slots by pushing the events of invented writers.
@@ -126,6 +128,7 @@ interface PushOptions {
 interface PushStream {
   /** Tells the writer to send its events at once. */
   readonly hurry: () => void;
+  readonly tellFutureKeys: () => void;
   /**
    * Stores the events that have arrived, confirms them, and ends the keeper's half of the stream. Resolves when the
    * writer has received the confirmation, or when the stream has failed. The stream stays open for a guest, and if
@@ -210,6 +213,11 @@ export class TopicServer {
     return Promise.all([...this.#writers].map(({ finish }) => finish()));
   }
 
+  /** Tells the writers with an open stream of keys whose changes have a time in the future. */
+  tellFutureKeys(): void {
+    for (const { tellFutureKeys } of this.#writers) tellFutureKeys();
+  }
+
   /**
    * Fails all streams, and refuses new streams. Otherwise a reader would mistake the closing of the log for the end of
    * the topic.
@@ -237,6 +245,8 @@ export class TopicServer {
     // that has no events to push. Such a node opens the stream only to learn which events this keeper has.
     const waiting = theirs.writerCount > 0 ? (archive?.whileBehind() ?? catchUp.beforePush()) : undefined;
     if (waiting !== undefined) await waiting;
+    const searching = log.changeTimes?.search();
+    if (searching !== undefined) await searching;
     if (this.#endedBy !== undefined) throw this.#endedBy;
     if (log.losses.length > 0) this.#replicator.losses.expect(theirs);
     const writer = writerOf(from);
@@ -245,7 +255,8 @@ export class TopicServer {
     let mayWaitMs = 0;
     let isCatchingUp = !catchUp.isComplete;
     let hasFinished = false;
-    const confirm = (writerHas?: Position) => {
+    const untoldKeys = log.changeTimes?.tellerFor(from, isLeaf ? LEAF_FUTURE_KEYS : undefined);
+    const confirm = (writerHas?: Position, futureKeys = untoldKeys?.()) => {
       if (hasFinished) return undefined;
       const before = mayWaitMs;
       mayWaitMs = this.#liveReaders > 0 || this.#isClosing ? 0 : MAY_WAIT_MS;
@@ -258,6 +269,7 @@ export class TopicServer {
       // that answer.
       if (writerHas !== undefined)
         Object.assign(seen, { isFramed: isFramed || undefined, partial: reception?.offer() });
+      if (futureKeys !== undefined) Object.assign(seen, { futureKeys });
       return sendSeen(channel, isCatchingUp ? { ...seen, isCatchingUp } : seen);
     };
     const hurry = () => void confirm()?.catch(() => {});
@@ -301,7 +313,11 @@ export class TopicServer {
       // error.
       return finishing.catch(() => {});
     };
-    const stream = { hurry: isLeaf ? () => {} : hurry, finish };
+    const tellFutureKeys = () => {
+      const futureKeys = isLeaf ? undefined : untoldKeys?.();
+      if (futureKeys !== undefined) void confirm(undefined, futureKeys)?.catch(() => {});
+    };
+    const stream = { hurry: isLeaf ? () => {} : hurry, tellFutureKeys, finish };
     this.#writers.add(stream);
     this.#channels.add(channel);
     try {

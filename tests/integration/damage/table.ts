@@ -55,6 +55,7 @@ export const TABLE: Record<string, readonly Row[] | string> = {
   confirmations: [row("truck/topics/shop/readings/confirmed", "readings")],
   activity: [row(`${SALES}/activity`, "sales")],
   "deleted-requests": [planted("office/topics/shop/notes/requests", "notes")],
+  "future-keys": [planted("office/topics/shop/notes/future-keys", "notes")],
   "file-ages": [planted("office/topics/shop/notes/ages", "notes")],
   "batch-widths": [row("truck/batch-widths", "readings")],
   "retention-clock": [planted("office/clock", "notes")],

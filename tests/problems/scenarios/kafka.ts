@@ -2,10 +2,10 @@ import { VirtualMesh } from "@meshwork/events/testing";
 import { batchOf, VirtualPort } from "@meshwork/kafka/testing";
 import type { Scenario } from "../trial.js";
 
-/** Starts the port `shop`, which keeps `sales` and `prices`, and the keeper `office`. */
+/** Starts the port `shop`, which keeps `sales`, and the keeper `office`. */
 async function startShop(mesh: VirtualMesh, copies: number) {
   const lines: string[] = [];
-  const { drive } = mesh.machine("shop", { keep: { sales: {}, prices: { compact: true } } });
+  const { drive } = mesh.machine("shop", { keep: ["sales"] });
   const start = () => VirtualPort.start(mesh.start("shop"), { copies }, (line) => lines.push(line));
   mesh.start("office", { keep: ["sales", "orders"] });
   let port = await start();
@@ -122,13 +122,5 @@ export const SCENARIOS: Record<string, Scenario> = {
       drive.setFull(true);
     },
     ({ drive }) => drive.setFull(false),
-  ),
-  "kafka-clock-behind": atPort(
-    async ({ mesh, produce }) => {
-      await produce("prices");
-      mesh.machine("shop").clockErrorMs = -3_600_000;
-      await produce("prices");
-    },
-    ({ mesh }) => (mesh.machine("shop").clockErrorMs = 0),
   ),
 };

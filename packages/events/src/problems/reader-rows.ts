@@ -81,6 +81,18 @@ export const READER_ROWS = {
       why: `the table ${topic} may lack keys or have old values, because a limit of bytes or days at ${keeper} has deleted events that the table never got, or their loss was accepted; keep the topic with { compact: true } instead of a limit, and set the lost keys again`,
     }),
   },
+  "change-overruled": {
+    policy: "incident",
+    severity: "warning",
+    code: "MESH_E_CLOCK",
+    meaning:
+      "A change of a key has no effect, because its writer did not know of a change that a wrong clock has dated in the future.",
+    advice:
+      "Change the key again. If the writer runs a version before 0.7.0, upgrade it first, or use a table's `set`.",
+    describe: ({ topic, writer }: OfTopic<{ writer: string }>) => ({
+      why: `a change of ${topic} by ${writer} has no effect, because a wrong clock has dated another change of its key in the future; change the key again, with version 0.7.0 or later`,
+    }),
+  },
   "table-not-followed": {
     policy: "condition",
     severity: "warning",

@@ -122,6 +122,7 @@ export class Topics {
   readonly #linked: LinkedTopics;
   readonly #searches: ArchiveSearches;
   readonly #indexCache = new IndexCache();
+  readonly #futureKeys = { size: 0 };
   readonly #parts: TopicParts;
   /** Caches the `Topic` objects of the node's own mesh by name, because every append looks up its topic. */
   readonly #handles = new Map<string, Topic>();
@@ -195,6 +196,7 @@ export class Topics {
       hasSeenBucket: () => replicas.opened.some(({ archive }) => archive?.hasSeenBucket),
       keepOpen: (key) => replicas.open(key),
       indexCache: this.#indexCache,
+      futureKeys: this.#futureKeys,
       hasManyTopics: () => replicas.size > FEW_TOPICS,
       onShort: (space) => void reserve.makeRoom(space),
       receiverOf: (key, keeper) => receivers.forKeeper(key, keeper),
@@ -453,6 +455,7 @@ export class Topics {
       topicLogs: opened.length,
       topicUnopened: this.#unopened.keys.size,
       topicLocalNames: this.local.size,
+      topicFutureKeys: this.#futureKeys.size,
       topicIndexBytes: this.#indexCache.bytes,
       topicArchiveObjects: opened.reduce((sum, { archive }) => sum + (archive?.catalog.chain.objects.length ?? 0), 0),
       topicArchiveHeadBytes: opened.reduce(

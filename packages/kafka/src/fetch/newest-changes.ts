@@ -76,10 +76,6 @@ export class NewestChanges {
     return this.#words[2 * FIELDS * slot + 1] !== 0;
   }
 
-  timeOf(slot: number): number {
-    return this.#fields[FIELDS * slot + FIELD.timeMs]!;
-  }
-
   /** Adds the key for which `slotOf` has just returned this free slot. The key has no change yet. */
   add(slot: number): void {
     this.#words[2 * FIELDS * slot] = this.#low;

@@ -37,8 +37,6 @@ export interface ScanContext {
   /** The scan serves all consumers, so it is charged to the node. */
   readonly share: Share;
   readonly seed: number;
-  /** Called for an outdated value, with the time of the value that has won. */
-  readonly onOutdated?: (winnerMs: number) => void;
   /** Called while `event` holds a value with a key. */
   readonly onValue?: () => void;
 }
@@ -132,10 +130,7 @@ export class OutdatedValues {
     if (!newest.has(slot) && !isIgnored && changedAtMs > newest.forgottenMs) newest.add(slot);
     if (!newest.has(slot) && !isIgnored) this.#doubt();
     else if (isIgnored) this.#mark(offset);
-    else if (!newest.offer(slot, changedAtMs, batch, n)) {
-      this.#mark(offset);
-      this.#context.onOutdated?.(newest.timeOf(slot));
-    }
+    else if (!newest.offer(slot, changedAtMs, batch, n)) this.#mark(offset);
     if (!newest.isFull) return;
     if (this.#mayDouble(newest)) newest.grow();
     else newest.forgetOlderHalf();

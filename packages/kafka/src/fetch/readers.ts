@@ -7,7 +7,6 @@
 import { allSettled, every, MeshError } from "@meshwork/base";
 import type { BrokerHost } from "../call.js";
 import type { Ledger } from "../ledger/ledger.js";
-import { CLOCK_SLACK_MS } from "../records/future-keys.js";
 import type { ServedTopic } from "../topics/served-topic.js";
 import { BatchCache } from "./batch-cache.js";
 import { event } from "./event-cursor.js";
@@ -128,11 +127,10 @@ export class Readers {
   }
 
   of(served: ServedTopic): TopicReader {
-    const { name, ledger } = served;
+    const { ledger } = served;
     let reader = this.#readers.get(ledger);
     if (reader === undefined) {
-      const onOutdated = (winnerMs: number) => this.#onOutdated(name, winnerMs);
-      const context = { ...this.#context, onOutdated, onValue: this.#watchPartitioners(served) };
+      const context = { ...this.#context, onValue: this.#watchPartitioners(served) };
       reader = new TopicReader(served, this.#stores, context, () => this.#drop(ledger));
       this.#readers.set(ledger, reader);
     }
@@ -158,15 +156,6 @@ export class Readers {
           `consumers of ${name} may end with an old value of a key, because its producers choose other partitions for keys than the port does for the topic's other events. Give the producers Java's partitioner, as with partitioner=murmur2_random in librdkafka`,
         );
     };
-  }
-
-  #onOutdated(name: string, winnerMs: number): void {
-    if (winnerMs - this.#host.clock.wallMs() > CLOCK_SLACK_MS)
-      this.#host.problems.raise(
-        "kafka-values-withheld",
-        name,
-        `consumers do not get some values of ${name}, because earlier values of the same keys have a time in the future. Check the clocks of the nodes, and set these keys again through a table, which always wins`,
-      );
   }
 
   #sweep(): void {

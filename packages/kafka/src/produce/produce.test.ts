@@ -176,7 +176,7 @@ describe("Produce", () => {
       for (const value of ["2", "3"]) await produce(client, batchOf([{ key: "k", value }]));
       expect((await node.table("sales")).get("k")).toBe(3);
       expect(`${(await fetchAll(client)).at(-1)!.value}`).toBe("3");
-      expect(port.lines.join()).toContain("Check the clock");
+      expect(port.lines).toEqual([]);
     }));
 
   test("keeps each value of a key if the clock is set back during a write, and if writes fail afterwards", () =>
@@ -225,8 +225,8 @@ describe("Produce", () => {
       const records = await fetchAll(shop.client);
       const valuesOf = (key: string) => records.filter((each) => `${each.key}` === key).map(({ value }) => `${value}`);
       expect(valuesOf("y")).toEqual([...numbers(0, 30), "shop"]);
-      expect([valuesOf("x"), valuesOf("0")]).toEqual([["ahead", "next", ...numbers(0, 30)], ["0"]]);
-      expect(shop.port.lines).toEqual([expect.stringContaining("a time in the future")]);
+      expect([valuesOf("x"), valuesOf("0")]).toEqual([["ahead", "next", ...numbers(0, 30), "shop"], ["0"]]);
+      expect(shop.port.lines).toEqual([]);
     }),
   );
 

@@ -10,7 +10,6 @@ import type { TopicSource } from "../topics/served-topic.js";
 import { AT } from "../wire/batch.js";
 import { ErrorCode, Refusal } from "../wire/error-codes.js";
 import type { RequestOf, ResponseOf } from "../wire/messages.js";
-import { ChangeTimes } from "./change-times.js";
 import { CopyWaits } from "./copy-waits.js";
 import { Idempotence } from "./idempotence.js";
 import { noTransactions, Packers } from "./packers.js";
@@ -43,7 +42,6 @@ export class Produce implements Area {
       idempotence: new Idempotence(host),
       packers: new Packers(),
       copies: new CopyWaits(host),
-      changeTimes: new ChangeTimes(host),
     };
   }
 

@@ -14,7 +14,6 @@ import type { ServedTopic } from "../topics/served-topic.js";
 import type { Batch } from "../wire/batch.js";
 import { ErrorCode, Refusal } from "../wire/error-codes.js";
 import type { RequestOf } from "../wire/messages.js";
-import type { BatchTimes, ChangeTimes } from "./change-times.js";
 import type { CopyWaits } from "./copy-waits.js";
 import { type Idempotence, WriteSeries } from "./idempotence.js";
 import { checkedBatch, claimedProducer, type Packers } from "./packers.js";
@@ -31,7 +30,6 @@ export interface WriteParts {
   readonly idempotence: Idempotence;
   readonly packers: Packers;
   readonly copies: CopyWaits;
-  readonly changeTimes: ChangeTimes;
 }
 
 /** Packed batches go to the log at the latest when they have this size, which is about that of one write. */
@@ -53,7 +51,6 @@ interface Packed {
   readonly events: PackedEvents;
   readonly series: WriteSeries;
   readonly room: Hold;
-  readonly times: BatchTimes | undefined;
 }
 
 export class TopicWrite {
@@ -124,13 +121,11 @@ export class TopicWrite {
       this.#append();
       room = await room;
     }
-    let times: BatchTimes | undefined;
     try {
       const { topic, partitions } = served;
       // Another node may know the topic as a companion, although this node does not. The events of a local topic may be
       // copied to the mesh's topic, so the name that the client uses decides.
       const isOfProgram = topic.mayBeCompanion || classifyName(served.name).kind !== "ordinary";
-      if (served.isCompacted) times = await this.#nextTimes();
       const storedCount = stored.count;
       const placement = {
         producerId,
@@ -142,26 +137,14 @@ export class TopicWrite {
         partitions,
         separatesKeys: served.isLocal && served.isCompacted && partitions > 1,
         isOfProgram,
-        changedAtMs: times?.changedAtMs,
-        futureKeys: times?.futureKeys,
       };
       const events = await budget.admit(() => packers.pack(batch, placement, share));
       room.set(events.byteCount);
-      this.#packed.push({ at, partition, batch, events, series, room, times });
+      this.#packed.push({ at, partition, batch, events, series, room });
       this.#packedBytes += events.byteCount;
     } catch (error) {
       room.release();
-      times?.release();
       throw error;
-    }
-  }
-
-  async #nextTimes(): Promise<BatchTimes> {
-    for (;;) {
-      const times = this.#parts.changeTimes.next(this.#served);
-      if (!("then" in times)) return times;
-      this.#append();
-      await this.#await(times, "the port is still reading the topic, because its clock was set back");
     }
   }
 
@@ -177,14 +160,13 @@ export class TopicWrite {
 
   #append(): void {
     const { name, topic } = this.#served;
-    for (const { at, partition, batch, events, series, room, times } of this.#packed) {
+    for (const { at, partition, batch, events, series, room } of this.#packed) {
       const { count } = events;
       const how = { copies: 0, timeoutMs: SPACE_WAIT_MS, series, hooks: { staysUntilStored: true } };
       const written = new Promise<EventName>((resolve, reject) => {
         this.#parts.host.events.appendPacked(topic, events, how, (error, incarnation, n) => {
           series.error ??= error;
           room.release();
-          times?.release();
           if (error === undefined) resolve({ incarnation, n: n - count + 1 });
           else reject(error);
         });

@@ -54,8 +54,6 @@ interface State extends Progress {
 const producerKey = (id: number, partition: number): string => `${id}/${partition}`;
 
 export class ProducerStates {
-  /** The latest time at which a record of this node has changed its key. */
-  latestChangeMs = 0;
   /** The state that was used last comes last. */
   readonly #states = new Map<string, State>();
   /** The sum of the steps between the times of the records. */
@@ -74,7 +72,6 @@ export class ProducerStates {
   /** Call this for each event of this node, in the order of the log, with the offset that the event has got. */
   add(event: StoredEvent, offset: number): void {
     if (event.isFromKafka && event.storedAtMs !== this.#lastTimeMs) this.#advance(event.storedAtMs);
-    if (event.isFromKafka && event.changedAtMs > this.latestChangeMs) this.latestChangeMs = event.changedAtMs;
     if (event.flags & FLAG.isStamped) {
       this.#current = this.#stateOf(event);
       this.#baseSequence = event.baseSequence;
@@ -146,7 +143,8 @@ export class ProducerStates {
     for (const { batches } of this.#states.values()) size += STATE_BYTES + batches.length * BATCH_BYTES;
     const bytes = Buffer.alloc(size);
     let at = bytes.writeUInt8(FORMAT);
-    for (const timeMs of [this.latestChangeMs, this.#elapsedMs, this.#lastTimeMs]) at = bytes.writeDoubleBE(timeMs, at);
+    // The first of the three times is unused.
+    for (const timeMs of [0, this.#elapsedMs, this.#lastTimeMs]) at = bytes.writeDoubleBE(timeMs, at);
     for (const { id, usedAtMs, partition, next, epoch, batches } of this.#states.values()) {
       at = bytes.writeDoubleBE(usedAtMs, bytes.writeDoubleBE(id, at));
       at = bytes.writeUInt32BE(next, bytes.writeUInt32BE(partition >>> 0, at));
@@ -170,7 +168,7 @@ export class ProducerStates {
     };
     if (take(1) !== FORMAT) throw new DecodeError("the states of producers have an unknown format", 0);
     const states = new ProducerStates();
-    [states.latestChangeMs, states.#elapsedMs, states.#lastTimeMs] = [take(8), take(8), take(8)];
+    [, states.#elapsedMs, states.#lastTimeMs] = [take(8), take(8), take(8)];
     const takeBatch = () => ({ offset: take(8), baseSequence: take(4), count: take(4), foundCount: take(4) });
     while (at < bytes.length) {
       const state = { id: take(8), usedAtMs: take(8), partition: take(4), next: take(4), epoch: take(2) };

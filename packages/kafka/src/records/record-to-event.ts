@@ -12,7 +12,6 @@ import { ErrorCode, Refusal } from "../wire/error-codes.js";
 import { murmur2 } from "../wire/murmur2.js";
 import type { RecordReader } from "../wire/record-reader.js";
 import { copyBytes, fieldSize, writeField } from "./bytes.js";
-import type { FutureKeys } from "./future-keys.js";
 import { FLAG, isRecordTime, ODD_TIME_BYTES, PRODUCER_ID_BYTES, TIME_BYTES } from "./kafka-label.js";
 import { RecordHeaders } from "./record-headers.js";
 import { isEventKey, isLongKey, standInSize, writeHashedKey, writeHexKey } from "./stand-in-keys.js";
@@ -38,10 +37,6 @@ export interface Placement extends BatchProducer {
   readonly separatesKeys?: boolean;
   /** If true, each event gets the flag `isOfProgram`. */
   readonly isOfProgram: boolean;
-  /** If this time is set, it replaces the time of the log's batch in the order of a key's values. */
-  readonly changedAtMs: number | undefined;
-  /** These keys need a later time than `changedAtMs`. */
-  readonly futureKeys?: FutureKeys | undefined;
 }
 
 /** All encoders share this object, because `add` is done with it when it returns. */
@@ -65,7 +60,7 @@ export class RecordEncoder {
       throw new Refusal(ErrorCode.INVALID_TIMESTAMP, "a record has an impossible time; give it in milliseconds");
     headers.read(reader);
     const keyEnd = keyAt + keyLength;
-    const { futureKeys, isOfProgram, partition, separatesKeys = false } = this.#placement;
+    const { isOfProgram, partition, separatesKeys = false } = this.#placement;
     const hasStandIn = keyLength >= 0 && (separatesKeys || !isEventKey(bytes, keyAt, keyEnd));
     const hasLongKey = hasStandIn && (separatesKeys || isLongKey(keyLength));
     const eventKeyLength = hasStandIn ? standInSize(keyLength, hasLongKey) : Math.max(0, keyLength);
@@ -87,11 +82,7 @@ export class RecordEncoder {
         ? writeHashedKey(bytes.subarray(keyAt, keyEnd), separatesKeys ? `${partition}/` : "", to, at)
         : writeHexKey(bytes, keyAt, keyEnd, to, at);
     } else if (keyLength >= 0) at = writeField(LABEL_TAG.key, bytes, keyAt, keyLength, to, at);
-    let { changedAtMs } = this.#placement;
-    if (futureKeys !== undefined && keyLength >= 0)
-      changedAtMs = futureKeys.next(to, at - eventKeyLength, at, changedAtMs!);
     if (headers.visibleBytes > 0) at = headers.writeVisible(bytes, to, at);
-    if (changedAtMs !== undefined) at = writeNumber(LABEL_TAG.changedAtMs, changedAtMs, to, at);
     if (isOfProgram || headers.hasProductName) at = writeNumber(LABEL_TAG.isOfProgram, 1, to, at);
     packer.added(this.#writeLabel(reader, time, hasLongKey, to, at) - from);
     this.#index++;

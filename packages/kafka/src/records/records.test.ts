@@ -25,7 +25,7 @@ const NOW_MS = 1_800_000_000_000;
 const PLAIN = { producerId: -1, producerEpoch: -1, baseSequence: -1, storedCount: 0, partition: 0, partitions: 1 };
 
 function pack(records: readonly TestRecord[], more: Partial<Placement> = {}): PackedEvents {
-  const placement = { ...PLAIN, count: records.length, isOfProgram: false, changedAtMs: undefined, ...more };
+  const placement = { ...PLAIN, count: records.length, isOfProgram: false, ...more };
   const [reader, packer] = [new RecordReader(readBatch(batchOf(records))), new UnitPacker()];
   const encoder = new RecordEncoder(packer, placement);
   for (let index = 0; reader.next(); index++) if (index >= placement.storedCount) encoder.add(reader);

@@ -68,6 +68,7 @@ const ROWS = {
   activity: { place: "data", path: "topics/**/activity", recovery: "cache", skipsSync: true },
   "file-ages": { place: "data", path: "topics/**/ages", recovery: "cache", skipsSync: true },
   "deleted-requests": { place: "data", path: "topics/**/requests", recovery: "cache" },
+  "future-keys": { place: "data", path: "topics/**/future-keys", recovery: "cache" },
   "local-copy": {
     place: "data",
     path: "topics/**/copied",

@@ -445,6 +445,8 @@ export interface TopicSeen {
   readonly losses?: Uint8Array;
   /** In the first answer to a writer that can resume batches: the batches of which the keeper has a beginning. */
   readonly partial?: Uint8Array;
+  /** Tells a writer of keys that have a change with a time in the future. Earlier versions omit and ignore it. */
+  readonly futureKeys?: Uint8Array;
 }
 
 const PASS = new Message({
@@ -465,6 +467,7 @@ const SEEN = new Message({
   isFramed: optional(flag(11)),
   losses: optional(bytes(12)),
   partial: optional(bytes(13, MAX_PARTIAL_BYTES, "partial batches")),
+  futureKeys: optional(bytes(20)),
 });
 
 /** Returns no bytes if there is no pass. */

@@ -32,6 +32,7 @@ import { Unconfirmed } from "../figures/unconfirmed.js";
 import type { Keepers } from "../keepers.js";
 import type { KeptSet } from "../kept-set.js";
 import { newEvents, type ReadEvent } from "../reading/read-event.js";
+import { changeTimesOf } from "./change-times.js";
 import type { DeletedRequest } from "./deleted-requests.js";
 import { diskOf, lacksInodes } from "./disk-space.js";
 import { dropConfirmed } from "./drop-confirmed.js";
@@ -65,6 +66,7 @@ export interface ReplicaContext {
   /** Creates a topic's folder, and keeps this node's copy of the topic open until the node closes. */
   readonly keepOpen: (key: string) => Promise<unknown>;
   readonly indexCache: IndexCache;
+  readonly futureKeys: { size: number };
   readonly partialBatches: PartialBatches;
   readonly hasManyTopics: () => boolean;
   readonly receiverOf: (key: string, keeper: KeeperRef) => Receiver;
@@ -150,6 +152,7 @@ export class Replica {
         wantsZeros: () => syncsEachWrite && !space.isShort,
         mayWiden: () => context.mayWiden(key),
         indexCache: context.indexCache,
+        changeTimes: changeTimesOf(key, context, () => replica?.server.tellFutureKeys()),
         onDamage: ({ file }, lost) => {
           const all = damaged.get(file) ?? new Position();
           all.merge(lost);
@@ -273,6 +276,7 @@ export class Replica {
     this.#guard.check(this.#hasAgeLimit);
     this.ruleDays.check();
     this.#retention?.tick();
+    this.log.changeTimes?.tick();
     if (this.space.isFailing) void this.space.measure();
   }
 
