@@ -26,13 +26,21 @@ interface Cohort extends FailureCounts {
   readonly name: string;
   /** The end of the pause on the monotonic clock, or `OVER`. */
   readonly untilMs: number;
+  /** The rest of the pause when the cohort began. It limits the wait of a next leader whose clock is behind. */
+  readonly lengthMs: number;
   /** The event numbers of the jobs, for each prefix `<writer>/<incarnation>/` of their ids. */
   readonly numbers: Map<string, Gaps>;
   readonly cancel: (() => void) | undefined;
 }
 
 /** A row holds a cohort. Each item of `jobs` is an index into the list of prefixes, and the encoded ranges. */
-type Row = [untilMs: number, failures: number, deferrals: number, jobs: [prefix: number, ranges: string][]];
+type Row = [
+  untilMs: number,
+  failures: number,
+  deferrals: number,
+  jobs: [prefix: number, ranges: string][],
+  lengthMs?: number,
+];
 
 export class Pauses {
   readonly #clock: HostClock;
@@ -114,8 +122,9 @@ export class Pauses {
     this.#ofJob.set(id, cohort);
   }
 
-  #begin(fields: Omit<Cohort, "numbers" | "cancel">): Cohort {
-    const cohort: Cohort = { ...fields, numbers: new Map(), cancel: () => cancel?.() };
+  #begin(fields: Omit<Cohort, "lengthMs" | "numbers" | "cancel">): Cohort {
+    const lengthMs = Math.max(0, Math.ceil(fields.untilMs - this.#clock.nowMs()));
+    const cohort: Cohort = { ...fields, lengthMs, numbers: new Map(), cancel: () => cancel?.() };
     let cancel: (() => void) | undefined;
     // A timer of Node.js can fire a little early, so check the clock again.
     const wait = () => {
@@ -160,8 +169,8 @@ export class Pauses {
     const rows: string[] = [];
     let chars = 0;
     const cohorts = [...this.#cohorts.values()].sort((one, other) => other.untilMs - one.untilMs || 0);
-    for (const { untilMs, failures, deferrals, numbers } of cohorts) {
-      const row: Row = [Math.max(0, Math.ceil(untilMs + toWallMs)), failures, deferrals, []];
+    for (const { untilMs, failures, deferrals, numbers, lengthMs } of cohorts) {
+      const row: Row = [Math.max(0, Math.ceil(untilMs + toWallMs)), failures, deferrals, [], lengthMs];
       for (const [prefix, each] of numbers) {
         const ranges = encodeRanges(each);
         chars += (prefixes.has(prefix) ? 0 : prefix.length + 3) + ranges.length + 12;
@@ -169,7 +178,7 @@ export class Pauses {
         if (!prefixes.has(prefix)) prefixes.set(prefix, prefixes.size);
         row[3].push([prefixes.get(prefix)!, ranges]);
       }
-      chars += 40;
+      chars += 50;
       if (row[3].length > 0) rows.push(JSON.stringify(row));
       if (chars > RECORD_LIMITS.pausesChars) break;
     }
@@ -183,9 +192,10 @@ export class Pauses {
     const { wallMs, nowMs } = { wallMs: this.#clock.wallMs(), nowMs: this.#clock.nowMs() };
     try {
       const [prefixes, rows] = JSON.parse(encoded) as [string[], Row[]];
-      for (const [untilMs, failures, deferrals, jobs] of rows) {
-        if (![untilMs, failures, deferrals].every((count) => Number.isSafeInteger(count) && count >= 0)) return;
-        const endMs = untilMs > wallMs ? nowMs + Math.min(untilMs - wallMs, MAX_INHERITED_MS) : OVER;
+      for (const [untilMs, failures, deferrals, jobs, lengthMs = MAX_INHERITED_MS] of rows) {
+        if (![untilMs, failures, deferrals, lengthMs].every((count) => Number.isSafeInteger(count) && count >= 0))
+          return;
+        const endMs = untilMs > wallMs ? nowMs + Math.min(untilMs - wallMs, lengthMs, MAX_INHERITED_MS) : OVER;
         for (const [prefix, ranges] of jobs)
           for (const n of numbersIn(ranges)) {
             const id = idOf(prefixes[prefix]!, n);
@@ -204,7 +214,7 @@ export class Pauses {
 }
 
 /** The longest pause after rounding. A longer one comes from a wrong clock. */
-const MAX_INHERITED_MS = WORK_LIMITS.pauseMs * (1 + 1 / GRAINS_OF_PAUSE);
+const MAX_INHERITED_MS = Math.ceil(WORK_LIMITS.pauseMs * (1 + 1 / GRAINS_OF_PAUSE));
 
 /** Splits an id into its prefix and its number. An id without a number, such as that of a lease, is its own prefix. */
 function partsOf(id: string): [prefix: string, n: number] {

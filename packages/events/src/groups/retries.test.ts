@@ -82,6 +82,24 @@ test("more pausing jobs than fit in memory let other keys pass, and keep their p
     expect([sizesAt(again).groupRetries, again.host.shares.pool("shelvedJobs").taken]).toEqual([0, 0]);
   }));
 
+test("a new leader whose clock is behind does not lengthen a pause", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    let attempts = 0;
+    const handler = ({ retryAfter }: WorkEvent) => {
+      if (++attempts === 1) throw retryAfter(20_000);
+    };
+    await office.work("jobs", PRINT, handler);
+    await office.append("jobs", "tea");
+    await mesh.sleep(1_000);
+    await office.close();
+    mesh.machine("office").clockErrorMs = -86_400_000;
+    await mesh.start("office").work("jobs", PRINT, handler);
+    await mesh.sleep(18_000);
+    expect(attempts).toBe(1);
+    await mesh.until(() => attempts === 2, 4_000);
+  }));
+
 test("a job that expires during its pause holds its key no longer", () =>
   VirtualMesh.test(async (mesh) => {
     const office = mesh.start("office", KEEP);
