@@ -71,6 +71,14 @@ const isUnreported = ({ faults, fromMs, hasLeft, mayBeUnknown, hasOtherWorker, h
   (hasLeft || (mayBeUnknown && hasOtherWorker && hasOtherLeader)) &&
   faults.some((fault) => isKeepersOutage(fault) && (hasOtherLeader || fault.toMs > fromMs));
 
+/** A leader ends if it misses its ticks for 2.5 s, and does not read the results that have arrived meanwhile. */
+const hasLeftStalledLeader = (job: JobCase): boolean =>
+  job.hasLeft &&
+  job.faults.some(
+    (fault) =>
+      isBlocked(fault) && isKeeper(fault.machine) && fault.toMs - fault.fromMs > 2_000 && hitsResult(job, fault),
+  );
+
 const mayHaveStaleLetter = ({ faultsOfFailures: faults }: JobCase): boolean =>
   faults.some(separates) || faults.some(isKeepersOutage);
 
@@ -87,7 +95,7 @@ export const JOB_ONCE: Guarantee<JobCase> = {
   excuses: [
     { exception: "job-once/worker-died", applies: hasWorkerDied },
     { exception: "job-once/split", applies: isSplit },
-    { exception: "job-once/unreported", applies: isUnreported },
+    { exception: "job-once/unreported", applies: (job) => isUnreported(job) || hasLeftStalledLeader(job) },
     { exception: "job-once/report-limit", applies: (job) => job.isBeyondReport && job.hasOtherLeader },
     { exception: "job-once/stale-letter", applies: mayHaveStaleLetter },
     { exception: "graceful-stop/unconfirmed", applies: isUnconfirmed },
@@ -120,6 +128,12 @@ export const JOB_ORDER: Guarantee<OrderCase> = {
   promise: "job-order",
   excuses: [
     { exception: "job-order/came-back", applies: wasUnreadable, problem: "events-lost" },
+    {
+      exception: "job-order/came-back",
+      applies: (order) => !isKeeper(order.offered.writer.name) && wasUnreadable(order),
+      problem: "damaged-file",
+      raisedBy: ({ offered }) => offered.writer.name,
+    },
     { exception: "job-order/two-beginnings", applies: ({ offered, begunAgainMs }) => offered.atMs < begunAgainMs },
   ],
 };

@@ -52,8 +52,8 @@ interface KeyState {
   /** The last time at which a worker completed an event with this key. */
   doneAtMs: number;
   last: Run | undefined;
-  /** For each writer, the number of its latest event that a worker has started. */
-  readonly begun: Map<VirtualNode, number>;
+  /** For each writer, its latest event that a worker has started. */
+  readonly begun: Map<VirtualNode, { readonly incarnation: string; readonly n: number; readonly serial: number }>;
 }
 
 export class GroupJudge {
@@ -172,9 +172,12 @@ export class GroupJudge {
     }
     if (offered === undefined || this.#begun.has(offered)) return;
     // The serial numbers do not tell the order, because an `append` can pass an event that waits in a stream.
-    const n = Number(run.id.split("/").at(-1));
-    const isLate = (begun.get(offered.writer) ?? 0) > n;
-    if (!isLate) begun.set(offered.writer, n);
+    // But after a failed write, a new incarnation uses the numbers again, although a keeper may have the failed events.
+    const [, incarnation = "", number] = run.id.split("/");
+    const event = { incarnation, n: Number(number), serial: offered.serial };
+    const latest = begun.get(offered.writer) ?? event;
+    const isLate = latest.n > event.n && (latest.incarnation === incarnation || latest.serial > event.serial);
+    if (!isLate) begun.set(offered.writer, event);
     if (world.cases.violates(JOB_ORDER, { world, offered, begunAgainMs: this.#begunAgainMs() }, isLate))
       world.find("order/overtook", `${what} begins after a later one`);
   }

@@ -4,7 +4,8 @@
  * close.
  */
 
-import { forceIncrements, PLANTED_FAULTS, type PlantedFault } from "@meshwork/events/testing";
+import { Share } from "@meshwork/base";
+import { forceIncrements, PLANTED_FAULTS, type PlantedFault, replace } from "@meshwork/events/testing";
 import { rangeWork, WEIGHT_MARGIN, weighed } from "@meshwork/log";
 import { failedTopicOf, groupsTopicOf } from "@meshwork/protocol";
 import type { PromiseCounts } from "../excuses.js";
@@ -78,10 +79,16 @@ export async function runEvents({ seed, omit, traced, plan }: EventsOptions): Pr
   const faults = new Faults(world, new Damages(world, seed));
   const { writers, groups } = addWorkloads(world);
   const { clock, uncaught } = world.mesh;
-  clock.onStep = () => {
+  const endStep = () => {
     if (rangeWork.steps > MAX_RANGES_OF_STEP) world.find("bounded/long-step", `a step walks ${rangeWork.steps} ranges`);
     rangeWork.steps = 0;
   };
+  clock.onStep = endStep;
+  // A real node yields in `turn` when its time slice is over. A virtual node never does, because its work takes no time.
+  const restoreTurns = replace(Share, "turn", (turn) => () => {
+    endStep();
+    return turn();
+  });
   rangeWork.steps = 0;
   weighed.heaviest = 0;
   const onUncaught = (error: unknown) => world.find("ends/uncaught", stackOf(error));
@@ -94,6 +101,7 @@ export async function runEvents({ seed, omit, traced, plan }: EventsOptions): Pr
       .runUntil(play(world, faults), MAX_RUN_MS)
       .catch((error) => world.find("ends/unsettled", `the schedule has not ended: ${stackOf(error)}`)),
   );
+  restoreTurns();
   if (seed % 4 === 2) await replaceKeeper(world, seed).catch(onUncaught);
   if (seed % 4 === 1 && groups.length > 0) await disturbFarWorker(world, seed).catch(onUncaught);
   if (seed % 4 === 0 && world.plan.programs.includes("tables")) await askOfflineShops(world, seed).catch(onUncaught);
