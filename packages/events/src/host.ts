@@ -11,10 +11,13 @@ import type { TopicEvent } from "./api/types.js";
 import type { Bucket } from "./archive/bucket.js";
 import type { Packer } from "./archive/packer.js";
 import type { ReportNotice } from "./notices.js";
+import type { MeshClock } from "./time/mesh-clock.js";
 
 export interface EventsHost {
   readonly self: Self;
+  /** Its `wallMs` is that of `time`. */
   readonly clock: HostClock;
+  readonly time: MeshClock;
   readonly random: Randomness;
   /** Returns a folder by its path below the node's data directory. The folder need not exist yet. */
   readonly diskAt: (directory: string) => Folder;
@@ -71,7 +74,7 @@ export interface Self {
 }
 
 export interface HostClock extends Clock {
-  /** Returns Unix time in ms. It can jump, and it differs between machines. */
+  /** Returns the mesh's time, as Unix time in ms. It can jump, and it can be wrong until a keeper has confirmed it. */
   readonly wallMs: () => number;
   /** Like `after`, but the timer does not keep the process alive. */
   readonly inBackground: Clock["after"];

@@ -66,6 +66,7 @@ export { isJson } from "./tables/is-json.js";
 export { withoutSpaces } from "./tables/json-text.js";
 export { textsOf } from "./tables/table-handle.js";
 export { TABLE_LIMITS } from "./tables/tables.js";
+export { MeshClock } from "./time/mesh-clock.js";
 export { askForStatus, type Requester } from "./topics/figures/ask-for-status.js";
 export { acceptTopicLoss } from "./topics/losses/accept.js";
 export type { ReadQuery } from "./topics/reading/query.js";

@@ -14,6 +14,7 @@
 import { backOffMs, MeshError } from "@meshwork/base";
 import { SmallFile } from "@meshwork/log";
 import type { EventsHost } from "./host.js";
+import { isPlausible } from "./time/mesh-clock.js";
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -23,8 +24,6 @@ const PROBATION_MS = DAY_MS;
 const GAP_PER_PROBATION = 30;
 /** Smaller gaps are ignored, because the two clocks are not read at the same instant. */
 const TOLERANCE_MS = 1_000;
-/** A machine without a battery starts in 1970, 1980 or 2000. Times before September 2001 therefore count as unknown. */
-const EARLIEST_MS = 1e12;
 /** Some machines start with an old date until they reach a time server. That must not restart a probation each time. */
 const SETTLING_MS = 600_000;
 /** The node does not warn of a gap that its nightly stops or a weekend can explain. */
@@ -33,8 +32,6 @@ const WARNED_GAP_MS = 7 * DAY_MS;
 const FIRST_PAUSE_MS = 180_000;
 /** A node without the file warns only after this time, because a log that opens later may have newer events. */
 const OPENING_MS = 60_000;
-
-export const isPlausible = (timeMs: number): boolean => timeMs >= EARLIEST_MS;
 
 /** A moment in the life of this node, from which `since` measures. */
 export interface Moment {

@@ -12,7 +12,7 @@
 import { invariant, MeshError } from "@meshwork/base";
 import { deleteEvents, type Proof } from "@meshwork/log";
 import { groupsTopicOf } from "@meshwork/protocol";
-import { isPlausible } from "../retention-clock.js";
+import { isPlausible } from "../time/mesh-clock.js";
 import type { Catalog } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
 import { deleteObject } from "./delete-object.js";

@@ -12,6 +12,7 @@ import { INLINE_PACKER } from "../archive/packer.js";
 import { Events, type EventsOptions } from "../events.js";
 import type { EventsHost } from "../host.js";
 import { type Notice, raiseNotice } from "../notices.js";
+import { type MachineClocks, MeshClock } from "../time/mesh-clock.js";
 import { readersOf } from "../values/user-values.js";
 import type { VirtualBucket } from "./virtual-bucket.js";
 import type { VirtualDrive } from "./virtual-drive.js";
@@ -33,6 +34,8 @@ export interface VirtualNodeOptions extends EventsOptions, Pick<VirtualNetworkOp
   readonly drive: VirtualDrive;
   readonly bucket: VirtualBucket;
   readonly wallMs: () => number;
+  /** By default, each process has a boot of its own. */
+  readonly boot?: Pick<MachineClocks, "bootId" | "uptimeMs"> | undefined;
   /** Returns the rules that the machine has stored. */
   readonly rules: () => Rules | undefined;
   /** Checks the passes of other nodes. Undefined in an open mesh. */
@@ -81,8 +84,10 @@ export class VirtualNode {
 
   constructor(options: VirtualNodeOptions) {
     const { id, name, generation, clock, random, drive, wallMs, keep, routeTo, compression, admits } = options;
+    const boot = options.boot ?? { bootId: `${name} ${generation}`, uptimeMs: clock.nowMs };
+    const time = new MeshClock({ wallMs, nowMs: clock.nowMs, ...boot });
     const life = new VirtualProcess({
-      ...{ clock, random, wallMs },
+      ...{ clock, random, wallMs: time.wallMs },
       crash: () => this.crash(),
       onUncaught: (error) => options.onUncaught(this, error),
     });
@@ -121,6 +126,7 @@ export class VirtualNode {
     this.host = {
       self: { id, type: name, mesh: MESH, sign: testSign(id), verify: testVerify },
       clock: life.clock,
+      time,
       random: { next: random.next, bytes: (length) => random.bytes(length) },
       diskAt: (directory) => drive.folderAt(directory, life),
       bucket: options.bucket.clientOf(life),

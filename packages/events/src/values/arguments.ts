@@ -14,7 +14,7 @@ import {
 } from "@meshwork/protocol";
 import type { AppendOptions } from "../api/types.js";
 import type { EventsHost, HostClock } from "../host.js";
-import { isPlausible } from "../retention-clock.js";
+import { isPlausible } from "../time/mesh-clock.js";
 import { borrowedJson, describe, toBytes } from "./user-values.js";
 
 const COPIES_MS = 10_000;

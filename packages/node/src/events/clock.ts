@@ -1,13 +1,29 @@
 /** The real clock, in the form that the events package needs. */
-import type { HostClock } from "@meshwork/events";
+import { randomUUID } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { uptime } from "node:os";
+import { type HostClock, MeshClock } from "@meshwork/events";
 import { REAL_CLOCK } from "@meshwork/log";
 
-export const HOST_CLOCK: HostClock = {
+export const TIMERS: Omit<HostClock, "wallMs"> = {
   ...REAL_CLOCK,
-  wallMs: () => Date.now(),
   inBackground: (ms, run) => {
     const timer = setTimeout(run, ms).unref();
     return () => clearTimeout(timer);
   },
   soon: (run) => void setImmediate(run),
 };
+
+export const hostClockOf = ({ wallMs }: MeshClock): HostClock => ({ ...TIMERS, wallMs });
+
+export const createMeshClock = (): MeshClock =>
+  new MeshClock({ wallMs: () => Date.now(), nowMs: REAL_CLOCK.nowMs, ...bootOfMachine() });
+
+function bootOfMachine(): { readonly bootId: string; readonly uptimeMs: () => number } {
+  const uptimeMs = () => uptime() * 1_000;
+  try {
+    return { bootId: readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim(), uptimeMs };
+  } catch {
+    return { bootId: randomUUID(), uptimeMs };
+  }
+}

@@ -37,7 +37,7 @@ import { usesRelays } from "../config/network-options.js";
 import { resolveOptions } from "../config/options.js";
 import type { Environment } from "../config/variables.js";
 import { NodeDiscovery } from "../discovery/node-discovery.js";
-import { HOST_CLOCK } from "../events/clock.js";
+import { createMeshClock, hostClockOf } from "../events/clock.js";
 import { awaitHandover } from "../identity/handover.js";
 import { type Identity, loadIdentity } from "../identity/identity.js";
 import { isReadable } from "../identity/is-readable.js";
@@ -100,7 +100,8 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
   const { isLeaf, archive } = resolved;
   let name = `${resolved.mesh}.${resolved.type}`;
   const processFromMs = resolved.sharedProcess ? Number.POSITIVE_INFINITY : calledAtMs;
-  const problems = new NodeProblems(HOST_CLOCK, { name: () => name, print: hooks.print }, processFromMs);
+  const time = createMeshClock();
+  const problems = new NodeProblems(hostClockOf(time), { name: () => name, print: hooks.print }, processFromMs);
   // Open the archive's bucket only if this node keeps topics. A node that keeps none may have the same environment
   // variables as a keeper, but lack permission to read the file with the bucket's access key.
   const bucket = archive && resolved.keep.size > 0 ? watchedBucket(openBucket(archive, resolved.dataDir)) : undefined;
@@ -251,6 +252,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
           identity,
           name,
           problems,
+          time,
           transport,
           liveness: new PeerLiveness(transport),
           telemetry,

@@ -3,7 +3,7 @@
  */
 
 import { randomBytes } from "node:crypto";
-import { isLoopback } from "@meshwork/base";
+import { isLoopback, REAL_CLOCK } from "@meshwork/base";
 import {
   Events,
   type EventsHost,
@@ -18,7 +18,7 @@ import { SpanKind } from "@opentelemetry/api";
 import type { Handler } from "../api/types.js";
 import { isAloneIn } from "../directory/directories.js";
 import { channelOf } from "../events/channels.js";
-import { HOST_CLOCK } from "../events/clock.js";
+import { hostClockOf } from "../events/clock.js";
 import { dataFolder } from "../events/data-folder.js";
 import { onBrowserGone, watchHttpRequests } from "../events/http-clients.js";
 import { logNotice } from "../events/notices.js";
@@ -100,7 +100,8 @@ function hostOf(parts: NodeComponents, links: EventsLinks): EventsHost {
   const reporter = { name, mesh, dataDir, nameOf, isAloneIn: (each: string) => members.isAloneIn(each) };
   return {
     self: { id: identity.id, type, mesh, sign: (message) => identity.sign(message), verify: verifier.verify },
-    clock: HOST_CLOCK,
+    clock: hostClockOf(parts.time),
+    time: parts.time,
     random: { next: Math.random, bytes: randomBytes },
     diskAt: (directory) => dataFolder(dataDir, directory, options.syncEveryMs, parts.problems),
     ...(parts.bucket && { bucket: parts.bucket }),
@@ -130,7 +131,7 @@ function networkOf(
   { finder, streams, requests, leaves, member }: EventsLinks,
   members: EventsHost["members"],
 ): EventsHost["network"] {
-  const timeouts = new OpeningTimeouts(HOST_CLOCK, (id) => transport.isConnected(id));
+  const timeouts = new OpeningTimeouts(REAL_CLOCK, (id) => transport.isConnected(id));
   const open: EventsHost["network"]["open"] = async (id, operation, body, hasAlternative = false) => {
     const entry = await finder.find(id, { operation, signal: undefined, timeoutMs: OPENING_MS });
     const stream = await timeouts.run(id, hasAlternative, (timeoutMs) =>

@@ -2,6 +2,7 @@
 
 import type { Problems } from "@meshwork/base";
 import type { OpenedBucket } from "@meshwork/buckets";
+import type { MeshClock } from "@meshwork/events";
 import type { Hello } from "@meshwork/protocol";
 import type { Telemetry } from "@meshwork/telemetry";
 import type { Transport } from "@meshwork/transport";
@@ -20,6 +21,7 @@ export interface NodeComponents {
   readonly identity: Identity;
   readonly name: string;
   readonly problems: Problems;
+  readonly time: MeshClock;
   readonly transport: Transport;
   readonly liveness: PeerLiveness;
   readonly telemetry: Telemetry;
