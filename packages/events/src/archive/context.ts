@@ -5,7 +5,7 @@
 import type { Batch, Folder, Log } from "@meshwork/log";
 import type { Replicator } from "@meshwork/replicator";
 import type { EventsHost } from "../host.js";
-import type { RetentionClock } from "../retention-clock.js";
+import type { RetentionClock } from "../time/retention-clock.js";
 import type { Bucket } from "./bucket.js";
 
 export interface ArchiveOptions {

@@ -9,7 +9,7 @@ import { Fetcher } from "../archive/fetcher.js";
 import { objectsIn } from "../archive/names.js";
 import { Ownership } from "../archive/ownership.js";
 import { Rescue } from "../archive/rescue.js";
-import { RetentionClock } from "../retention-clock.js";
+import { RetentionClock } from "../time/retention-clock.js";
 import { Scrub } from "../topics/scrub/scrub.js";
 import { TopicGuard } from "../topics/storage/topic-guard.js";
 import { type Restore, replace } from "./planted-faults.js";

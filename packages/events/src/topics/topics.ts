@@ -14,7 +14,7 @@ import { PartialBatches } from "@meshwork/replicator";
 import type { KeepLimits } from "../api/types.js";
 import { hasArchived } from "../archive/state-file.js";
 import type { EventsHost } from "../host.js";
-import { RetentionClock } from "../retention-clock.js";
+import { RetentionClock } from "../time/retention-clock.js";
 import { meshOf, nameOf, realmOf } from "../topic-keys.js";
 import { LinkedTopics } from "./access/linked-topics.js";
 import { TopicRealms } from "./access/realms.js";

@@ -5,7 +5,8 @@
  * A `TopicGuard` owns this class, which holds at most `MAX_MARKS` marks.
  */
 import { type Folder, type Log, type LogFile, SmallFile } from "@meshwork/log";
-import { type Moment, numbersIn, type RetentionClock, readCache, writeCache } from "../../retention-clock.js";
+import { numbersIn, readCache, writeCache } from "../../time/cache-file.js";
+import type { Moment, RetentionClock } from "../../time/retention-clock.js";
 
 /** With this many marks, a file counts as younger than it is by about a hundredth of the log's whole history. */
 const MAX_MARKS = 128;

@@ -20,7 +20,7 @@ import type { KeepLimits } from "../../api/types.js";
 import type { Archive } from "../../archive/archive.js";
 import type { EventsHost, KeeperRef } from "../../host.js";
 import { whileRepeated } from "../../notices.js";
-import type { RetentionClock } from "../../retention-clock.js";
+import type { RetentionClock } from "../../time/retention-clock.js";
 import { meshOf, nameOf, tenantOf } from "../../topic-keys.js";
 import { REFUSED_MS } from "../access/linked-topics.js";
 import type { TopicRealms } from "../access/realms.js";

@@ -11,8 +11,8 @@ import { type DeletionGuard, type Folder, type Log, type LogFile, type Position,
 import type { Archive } from "../../archive/archive.js";
 import { hasArchived } from "../../archive/state-file.js";
 import type { EventsHost } from "../../host.js";
-import type { RetentionClock } from "../../retention-clock.js";
 import { isPlausible } from "../../time/mesh-clock.js";
+import type { RetentionClock } from "../../time/retention-clock.js";
 import { nameOf } from "../../topic-keys.js";
 import { DeletedRequests } from "./deleted-requests.js";
 import { FileAges } from "./file-ages.js";

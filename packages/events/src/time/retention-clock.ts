@@ -13,8 +13,9 @@
 
 import { backOffMs, MeshError } from "@meshwork/base";
 import { SmallFile } from "@meshwork/log";
-import type { EventsHost } from "./host.js";
-import { isPlausible } from "./time/mesh-clock.js";
+import type { EventsHost } from "../host.js";
+import { numbersIn, readCache, writeCache } from "./cache-file.js";
+import { isPlausible } from "./mesh-clock.js";
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -198,25 +199,4 @@ const probationOf = (gapMs: number): number => Math.max(PROBATION_MS, gapMs / GA
 function textOfSpan(signedMs: number): string {
   const ms = Math.abs(signedMs);
   return ms < 2 * DAY_MS ? `${Math.round(ms / HOUR_MS)} h` : `${Math.round(ms / DAY_MS)} days`;
-}
-
-/** Returns the fields of an object that are numbers. */
-export const numbersIn = (content: object): Partial<Record<string, number>> =>
-  Object.fromEntries(Object.entries(content).filter(([, value]) => Number.isFinite(value)));
-
-/** Retention works without its files of times, and only deletes later then. So a failure to read is ignored. */
-export function readCache<T>(file: SmallFile, parse: (content: Record<string, unknown>) => T): T | undefined {
-  try {
-    return file.read(parse);
-  } catch {
-    return undefined;
-  }
-}
-
-export function writeCache(file: SmallFile, content: object): void {
-  try {
-    file.write(content);
-  } catch {
-    // The disk may be full or read-only. The next write includes what this write has failed to store.
-  }
 }

@@ -1,11 +1,11 @@
 /** Tests the time of retention over weeks of starts, stops and wrong clocks. */
 import { Problems } from "@meshwork/base";
 import { expect, test } from "vitest";
-import type { HostClock } from "./host.js";
-import { raiseNotice } from "./notices.js";
+import type { HostClock } from "../host.js";
+import { raiseNotice } from "../notices.js";
+import { VirtualMesh } from "../testing/virtual-mesh.js";
+import { FileAges } from "../topics/storage/file-ages.js";
 import { RetentionClock } from "./retention-clock.js";
-import { VirtualMesh } from "./testing/virtual-mesh.js";
-import { FileAges } from "./topics/storage/file-ages.js";
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
