@@ -39,7 +39,7 @@ export const MESH_ERRORS = {
     hint: "check its permissions and the free space, or set MESH_DATA_DIR",
   },
   MESH_E_CLOCK: {
-    what: "the node doubts its clock, and deletes old events later",
+    what: "a machine's clock seems to be wrong",
     hint: "check the machine's date and its time server",
   },
   MESH_E_SINK: {

@@ -16,7 +16,7 @@ export * from "./problem-kinds.js";
 export * from "./problem-list.js";
 export * from "./problems.js";
 export * from "./promises.js";
-export { exactly, type Misread, type Quantity, readQuantity, remarkOn } from "./quantities.js";
+export { clockDifference, exactly, type Misread, type Quantity, readQuantity, remarkOn } from "./quantities.js";
 export * from "./read-switch.js";
 export { RepeatLimit } from "./repeat-limit.js";
 export { sameBytes } from "./same-bytes.js";

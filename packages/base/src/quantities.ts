@@ -145,3 +145,15 @@ function size(given: string): number {
   const [, digits, prefix = " ", binary] = /^([\d.,]+)\s*(?:([kmgt])(i)?b?|b|bytes?)$/.exec(given) ?? [];
   return Math.round(amountOf(digits) * (binary === undefined ? 1_000 : 1_024) ** " kmgt".indexOf(prefix));
 }
+
+/** Formats the difference of a clock for people, as in "12 min behind". */
+export function clockDifference(aheadMs: number): string {
+  const units = [
+    ["years", 31_557_600_000],
+    ["days", 86_400_000],
+    ["h", 3_600_000],
+    ["min", 60_000],
+  ] as const;
+  const [unit, unitMs] = units.find(([, ms]) => Math.abs(aheadMs) >= 2 * ms) ?? ["s", 1_000];
+  return `${Math.round(Math.abs(aheadMs) / unitMs)} ${unit} ${aheadMs > 0 ? "ahead" : "behind"}`;
+}

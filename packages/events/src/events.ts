@@ -117,6 +117,7 @@ export class Events {
       [TOPIC_OPERATIONS.change]: (call) => serveChange(topics, this, call),
       [TOPIC_OPERATIONS.sites]: (call) => this.#siteService.serve(call),
       [TOPIC_OPERATIONS.goodbyes]: (call) => groups.goodbyes.serve(call),
+      [TOPIC_OPERATIONS.time]: (call) => topics.clocks.serve(call),
       [TOPIC_OPERATIONS.losses]: (call) => topics.losses.serve(call),
     };
     const all: typeof streams = { ...streams, [TOPIC_OPERATIONS.work]: (...call) => groups.leaders.serve(...call) };
@@ -197,6 +198,12 @@ export class Events {
   /** Returns the error with which the rules refuse this node's programs the right to append to the topic. */
   refusalOfAppends({ key }: Topic): MeshError | undefined {
     return this.#topics.rights.refusalOfPrograms(key);
+  }
+
+  /** Resolves with the mesh's time, once the running comparisons of clocks have ended. */
+  async comparedTime(): Promise<number> {
+    await this.#topics.clocks.comparedWith();
+    return this.clock.wallMs();
   }
 
   /** Protects deadlines from a clock that jumps ahead. */
@@ -308,7 +315,7 @@ export class Events {
   }
 
   sizes(): Record<string, number> {
-    const parts = [this.#topics, this.#tables, this.#derived, this.groups, this.#siteService];
+    const parts = [this.#topics, this.#topics.clocks, this.#tables, this.#derived, this.groups, this.#siteService];
     const own = { repeatedTopics: this.repeats.size, orderedTopics: this.#topics.programs.order.size };
     return Object.assign(own, ...parts.map((part) => part.sizes()));
   }

@@ -76,6 +76,8 @@ export interface Self {
 export interface HostClock extends Clock {
   /** Returns the mesh's time, as Unix time in ms. It can jump, and it can be wrong until a keeper has confirmed it. */
   readonly wallMs: () => number;
+  /** Returns the time that the machine shows. Unlike the mesh's time, it jumps when a paused virtual machine resumes. */
+  readonly machineMs: () => number;
   /** Like `after`, but the timer does not keep the process alive. */
   readonly inBackground: Clock["after"];
   /**

@@ -3,7 +3,7 @@
 import { Problems } from "@meshwork/base";
 import type { Bucket, ReadEvent } from "@meshwork/events";
 import { type Checkpoint, SetupError, Sink, type SinkConnection, type SinkReport } from "@meshwork/events/sink";
-import { VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
+import { tellingNoTime, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
 import { Position, positionFromText, positionToText } from "@meshwork/log";
 import { parquetMetadata, parquetReadObjects } from "hyparquet";
 import { parquetWriteBuffer } from "hyparquet-writer";
@@ -28,7 +28,7 @@ class Shop {
 
   constructor(mesh: VirtualMesh) {
     this.mesh = mesh;
-    this.office = mesh.start("office", { keep: ["sales"] });
+    this.office = tellingNoTime(mesh.start("office", { keep: ["sales"] }));
     mesh.bucket.delayMs = [1, 1];
   }
 
@@ -242,7 +242,7 @@ test.for([
 ])("a repair misses only what neither the files nor the topic have ($lost file)", ({ at, missed }) =>
   inShop(async (shop) => {
     const { mesh } = shop;
-    const keeper = mesh.start("keeper", { keep: { orders: { bytes: 4_000 } }, fileBytes: 1_000 });
+    const keeper = tellingNoTime(mesh.start("keeper", { keep: { orders: { bytes: 4_000 } }, fileBytes: 1_000 }));
     const [topic, target, reports] = [keeper.events.topic("orders"), shop.target(keeper), [] as SinkReport[]];
     const progress = keeper.events.sinkProgress(topic, { label: "files" });
     void new Sink({

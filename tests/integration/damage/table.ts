@@ -58,6 +58,7 @@ export const TABLE: Record<string, readonly Row[] | string> = {
   "future-keys": [planted("office/topics/shop/notes/future-keys", "notes")],
   "file-ages": [planted("office/topics/shop/notes/ages", "notes")],
   "batch-widths": [row("truck/batch-widths", "readings")],
+  "mesh-time": [row("truck/time", "readings")],
   "retention-clock": [planted("office/clock", "notes")],
   "writer-passes": [row("office/topics/shop/.passes", "sales")],
   "realm-owner": [planted("office/topics/shop/.owner", "sales")],

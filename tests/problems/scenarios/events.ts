@@ -56,6 +56,13 @@ const withOldDepot = (mesh) =>
   });
 const withRule = (mesh, rule) => toggle((isOn) => mesh.signRules(isOn ? [{ topic: "sales", ...rule }] : [], "office"));
 
+const withWrongClock = (name) =>
+  at(KEEPER, async ({ mesh }) => {
+    for (const site of ["till", "scale"]) mesh.start(site);
+    await mesh.sleep(5_000);
+    return toggle((isOn) => Object.assign(mesh.machine(name), { clockErrorMs: isOn ? 2 * MINUTE_MS : 0 }));
+  });
+
 const bucketOutage = at(ARCHIVER, async ({ mesh, office, sell }) => {
   await office().work("sales", { group: "fraud" }, ignore);
   return toggle((isOn) => {
@@ -141,6 +148,8 @@ export const SCENARIOS: Record<string, Scenario> = {
     },
     () => mesh.sleep(140 * MINUTE_MS),
   ]),
+  "clock-differs": withWrongClock("office"),
+  "site-clock-differs": withWrongClock("till"),
   "clock-doubted": at({ keep: { sales: { days: 1 } } }, ({ mesh }) =>
     toggle((isOn) => Object.assign(mesh.machine("office"), { clockErrorMs: isOn ? 600 * MINUTE_MS : 0 })),
   ),

@@ -1,5 +1,5 @@
 /** Prints the list of sites for the command `mesh sites`. */
-import { exactly } from "@meshwork/base";
+import { clockDifference, exactly } from "@meshwork/base";
 import type { Site, SiteList } from "@meshwork/node";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { text } from "../terminal/format.js";
@@ -34,6 +34,11 @@ const DISK: Column<Site> = {
   cell: ({ isDiskLow, isDiskReadOnly }) => text(isDiskReadOnly ? "read-only" : isDiskLow ? "nearly full" : undefined),
 };
 
+const CLOCK: Column<Site> = {
+  title: "clock",
+  cell: ({ clockAheadMs }) => text(clockAheadMs === undefined ? undefined : clockDifference(clockAheadMs)),
+};
+
 export function showSites(context: CommandContext, list: SiteList, flags: ListFlags): void {
   const { io, colours } = context;
   const { compare } = new Intl.Collator("en", { numeric: true });
@@ -58,6 +63,7 @@ export function showSites(context: CommandContext, list: SiteList, flags: ListFl
     { title: "state", cell: stateOf },
     ...(sites.some(({ isLeaf }) => isLeaf) ? [HOME] : []),
     ...(sites.some(({ isDiskLow }) => isDiskLow) ? [DISK] : []),
+    ...(sites.some(({ clockAheadMs }) => clockAheadMs) ? [CLOCK] : []),
     { title: "last contact", cell: lastContact },
     { title: "may be silent", cell: ({ expectMs }) => (expectMs === undefined ? text(undefined) : exactly(expectMs)) },
     { title: "type", cell: ({ type }) => type },

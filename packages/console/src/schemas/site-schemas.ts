@@ -47,6 +47,8 @@ export const SiteView = z
     /** True for a leaf whose disk was nearly full or read-only at its last contact. */
     isDiskLow: z.boolean().optional(),
     isDiskReadOnly: z.boolean().optional(),
+    /** How far the machine's clock is ahead of the mesh's time. Absent unless a difference is known. */
+    clockAheadMs: z.number().optional(),
   })
   .openapi("Site");
 

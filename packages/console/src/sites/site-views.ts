@@ -64,6 +64,7 @@ export function siteViewOf(
     ...(site.isLeaf && { isLeaf: true }),
     ...(site.issuer !== undefined && { issuer: site.issuer }),
     ...(site.isDiskLow && { isDiskLow: true }),
+    ...(site.clockAheadMs !== undefined && { clockAheadMs: site.clockAheadMs }),
     ...(site.isDiskReadOnly && { isDiskReadOnly: true }),
     ...(site.home !== undefined && stateOf(site, copy) === "present" && { home: site.home }),
   };

@@ -1,4 +1,6 @@
 /** The page of one site: its state, its outages, its events, its machine, its devices and their access. */
+
+import { clockDifference } from "@meshwork/base";
 import type { SiteDetail } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
 import type { ReactNode } from "react";
@@ -125,6 +127,12 @@ function MachinePane({ detail }: DetailProps) {
             <small className="warn">The disk is {site.isDiskReadOnly ? "read-only" : "nearly full"}.</small>
           )}
         </Fact>
+        {site.clockAheadMs !== undefined && (
+          <Fact label="Clock">
+            <span className="warn">{clockDifference(site.clockAheadMs)}</span>
+            <small>Check the machine's date and its time server.</small>
+          </Fact>
+        )}
         <Fact label="Data usage">
           {usage ? `${bytesText(usage.sentBytes)} sent, ${bytesText(usage.receivedBytes)} received` : missing}
           {usage && (

@@ -37,6 +37,11 @@ export interface Site {
   readonly isDiskLow?: boolean;
   /** True if the site is a present leaf whose disk is read-only. Absent otherwise. */
   readonly isDiskReadOnly?: boolean;
+  /**
+   * How far the clock of a present site's machine is ahead of the mesh's time. It is negative for a clock that is behind.
+   * It is absent if the difference is at most 5 seconds, or if the keeper does not know it.
+   */
+  readonly clockAheadMs?: number;
   /** A present leaf with open problems has this number, which changes when its problems change. Absent otherwise. */
   readonly problemsDigest?: number;
   /** The Unix time at which a keeper of the roster first saw or admitted the site. */

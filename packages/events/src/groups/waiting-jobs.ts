@@ -43,7 +43,7 @@ export class WaitingJobs {
     this.#clock = clock;
     this.#hold = share.count("prefetchedJobs");
     this.#onDeadline = onDeadline;
-    this.#wallOffsetMs = clock.wallMs() - clock.nowMs();
+    this.#wallOffsetMs = clock.machineMs() - clock.nowMs();
   }
 
   get size(): number {
@@ -68,7 +68,7 @@ export class WaitingJobs {
   isOverdue(): boolean {
     const { stampMs, deadlineMs } = this.#queue.first!;
     const nowMs = this.#clock.nowMs();
-    const wallOffsetMs = this.#clock.wallMs() - nowMs;
+    const wallOffsetMs = this.#clock.machineMs() - nowMs;
     if (wallOffsetMs - this.#wallOffsetMs > JUMP_MS) this.#staleUntilMs = nowMs;
     this.#wallOffsetMs = wallOffsetMs;
     return nowMs >= deadlineMs || stampMs <= this.#staleUntilMs;

@@ -181,7 +181,7 @@ export const DISK_ROWS = {
     meaning:
       "The machine's clock differs from the time that the node has counted, so retention deletes less than its limits say.",
     advice: "Set the machine's clock. If the clock is right, let the node run for the time that the message names.",
-    ends: "the clock is corrected, or the node has come to believe it",
+    ends: "the clock is corrected, another node's clock agrees with it, or the node has come to believe it",
     describe: nodeError,
   },
 } satisfies Rows;

@@ -1,5 +1,5 @@
 /** The problems between nodes: absent keepers, rights, the copying of events, and the roster. */
-import { PEER_LINES_PER_HOUR } from "@meshwork/base";
+import { clockDifference, PEER_LINES_PER_HOUR } from "@meshwork/base";
 import { parseTopicKey } from "@meshwork/protocol";
 import { refusalIn } from "@meshwork/replicator";
 import { nodeError, type OfTopic, type Reporter, type Rows, topicError } from "./row.js";
@@ -173,6 +173,32 @@ export const MESH_ROWS = {
     describe: ({ site }: { site: string }, { name }) => ({
       summary: "the roster may lack sites",
       why: `${site} is older than the roster of ${name}, whose earlier disk may be lost; \`mesh complete\` does not wait for sites that have been off since the roster began, so start them once or list them with \`mesh sites add\`, and repeat each \`mesh sites expect\``,
+    }),
+  },
+  "clock-differs": {
+    policy: "condition",
+    severity: "warning",
+    code: "MESH_E_CLOCK",
+    meaning: "This machine's clock differs by more than a minute from its keepers, or from most sites of this keeper.",
+    advice: "Check the machine's date and its time server. If they are right, check the keepers' clocks.",
+    ends: "the clocks agree",
+    describe: (
+      { aheadMs, other, isCorrected }: { aheadMs: number; other: string; isCorrected: boolean },
+      { name },
+    ) => ({
+      why: `the clock of ${name} is ${clockDifference(aheadMs)}, compared with ${other}; the node uses ${isCorrected ? "the mesh's time instead" : "its own clock"}`,
+    }),
+  },
+  "site-clock-differs": {
+    policy: "condition",
+    severity: "warning",
+    code: "MESH_E_CLOCK",
+    meaning: "The clock of a site differs by more than a minute from this keeper's time.",
+    advice: "Check the date and the time server of the site's machine. `mesh sites` lists all differences.",
+    ends: "the clocks agree, or the site goes offline",
+    describe: ({ site, aheadMs }: { site: string; aheadMs: number }, { name, nameOf }) => ({
+      about: nameOf(site),
+      why: `the clock of ${nameOf(site)} is ${clockDifference(aheadMs)}, compared with the time of ${name}`,
     }),
   },
 } satisfies Rows;

@@ -34,6 +34,7 @@ export const isSite = shaped<Site>({
   ...{ firstContactMs: isTime, lastContactMs: isTime, expectMs: optional(isTime), writes: listOf(isText) },
   ...{ isOverdue: isFlag, isSilent: isFlag, isLeaf: optional(isFlag), home: optional(isText) },
   isExpectSet: optional(isFlag),
+  clockAheadMs: optional(Number.isSafeInteger),
   problemsDigest: optional(Number.isSafeInteger),
   ...{ isDiskLow: optional(isFlag), isDiskReadOnly: optional(isFlag), mayArchive: optional(listOf(isText)) },
   ...{ keeps: optional(listOf(isText)), issuer: optional(isText), isTypeUnproven: optional(isFlag) },

@@ -2,7 +2,7 @@ import { MeshError } from "@meshwork/base";
 import { positionFromText, positionToText } from "@meshwork/log";
 import { encodeTopicStatusRequest, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { expect, test } from "vitest";
-import { listEachOther, restore, textsOf } from "../testing/topic-helpers.js";
+import { listEachOther, restore, tellingNoTime, textsOf } from "../testing/topic-helpers.js";
 import { VirtualMesh } from "../testing/virtual-mesh.js";
 import type { VirtualNode } from "../testing/virtual-node.js";
 import type { RoutineAnswer } from "./verdict.js";
@@ -146,8 +146,16 @@ test("a member whose first events wait on its disk is missed", () =>
 test("a fast clock completes nothing early, and a slow one is named", () =>
   VirtualMesh.test(async (mesh) => {
     const { office, ask, moment } = await shop(mesh);
-    mesh.machine("paris").clockErrorMs = HOUR;
-    mesh.machine("rome").clockErrorMs = -10 * MINUTE;
+    tellingNoTime(office);
+    for (const [name, errorMs] of [
+      ["paris", HOUR],
+      ["rome", -10 * MINUTE],
+    ] as const) {
+      await mesh.machine(name).node!.close();
+      mesh.machine(name).clockErrorMs = errorMs;
+      mesh.start(name);
+    }
+    await mesh.sleep(MINUTE);
     const { missing } = await ask(await moment());
     expect(missing).toMatchObject([{ reason: "clock-behind" }]);
     expect(Math.round(missing[0]!.behindMs! / MINUTE)).toBe(10);

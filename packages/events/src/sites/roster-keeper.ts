@@ -192,7 +192,7 @@ export class RosterKeeper {
     for (let bytes = 0; taken < rest.length && bytes < PAGE_BYTES; taken++) {
       const key = rest[taken]!;
       const type = key.slice(TYPE_PREFIX.length);
-      const entry = key.startsWith(TYPE_PREFIX) ? { type, ...store.roster.types.get(type) } : witness.viewOf(key)?.site;
+      const entry = key.startsWith(TYPE_PREFIX) ? { type, ...store.roster.types.get(type) } : this.#listed(key);
       // If the lookup finds no site for a key, count the key's own bytes towards the page's size limit. Otherwise
       // building one page could take arbitrarily many lookups.
       bytes += Buffer.byteLength(JSON.stringify(entry ?? key));
@@ -207,6 +207,12 @@ export class RosterKeeper {
       ...{ atMs: Math.floor(clock.wallMs()), isCurrent, isFull: witness.isFull },
       ...(rest.length > taken && { next: rest[taken - 1]! }),
     };
+  }
+
+  #listed(key: string): Site | undefined {
+    const site = this.#parts.witness.viewOf(key)?.site;
+    const clockAheadMs = site && this.#parts.topics.clocks.aheadMsOf(site.id);
+    return site && clockAheadMs ? { ...site, clockAheadMs } : site;
   }
 
   /** Returns the keys of the sites that a change may mean. Only a label, a name or a part of an id needs a search. */

@@ -1,7 +1,7 @@
 export { ARCHIVE_FAULTS, type ArchiveFault } from "./archive-faults.js";
 export { beforeHandler, JOB_FAULTS, type JobFault, limitDelays, limitGroupMemory, onDeadLetter } from "./job-faults.js";
 export { forceIncrements, PLANTED_FAULTS, type PlantedFault, type Restore, replace } from "./planted-faults.js";
-export { backUp, damageText, folderOfTopic, restore, textsOf } from "./topic-helpers.js";
+export { backUp, damageText, folderOfTopic, restore, tellingNoTime, textsOf } from "./topic-helpers.js";
 export { bytesOf, recordTraffic } from "./traffic.js";
 export type { UploadFault } from "./virtual-bucket.js";
 export { VirtualDrive } from "./virtual-drive.js";

@@ -62,3 +62,9 @@ export async function restore(
   for (const file of await disk.list()) await disk.remove(file);
   for (const [file, bytes] of backup) await disk.create(file, bytes);
 }
+
+/** Makes a keeper that has just started correct no clocks, like a keeper of an earlier version. */
+export function tellingNoTime(keeper: VirtualNode): VirtualNode {
+  Object.assign(keeper.entry.record, { tellsTime: undefined });
+  return keeper;
+}

@@ -87,11 +87,16 @@ export class VirtualNode {
     const boot = options.boot ?? { bootId: `${name} ${generation}`, uptimeMs: clock.nowMs };
     const time = new MeshClock({ wallMs, nowMs: clock.nowMs, ...boot });
     const life = new VirtualProcess({
-      ...{ clock, random, wallMs: time.wallMs },
+      ...{ clock, random, wallMs: time.wallMs, machineMs: wallMs },
       crash: () => this.crash(),
       onUncaught: (error) => options.onUncaught(this, error),
     });
-    const keeping = keep.size > 0 && { keeps: [...keep.keys()], servesGroups: true, takesLeaves: true };
+    const keeping = keep.size > 0 && {
+      keeps: [...keep.keys()],
+      servesGroups: true,
+      takesLeaves: true,
+      tellsTime: true,
+    };
     // The record has only the fields that this package reads in an open mesh.
     const record: object = {
       id,

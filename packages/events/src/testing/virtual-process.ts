@@ -10,6 +10,8 @@ export interface ProcessOptions {
   readonly clock: VirtualClock;
   readonly random: Random;
   readonly wallMs: () => number;
+  /** Default: `wallMs`. */
+  readonly machineMs?: () => number;
   /** Called when a timer throws. A real process would end with this error. */
   readonly onUncaught: (error: unknown) => void;
   readonly crash: () => void;
@@ -27,7 +29,7 @@ export class VirtualProcess implements Life {
   #frozenUntilMs = 0;
 
   constructor(options: ProcessOptions) {
-    const { clock, wallMs, crash } = options;
+    const { clock, wallMs, machineMs = wallMs, crash } = options;
     const after: HostClock["after"] = (ms, run) => {
       let isPending = true;
       const end = () => {
@@ -46,7 +48,14 @@ export class VirtualProcess implements Life {
     };
     this.#options = options;
     this.crash = crash;
-    this.clock = { nowMs: clock.nowMs, wallMs, after, inBackground: after, soon: (run) => void this.after(0, run) };
+    this.clock = {
+      nowMs: clock.nowMs,
+      wallMs,
+      machineMs,
+      after,
+      inBackground: after,
+      soon: (run) => void this.after(0, run),
+    };
   }
 
   readonly writeMs = (): number => this.#options.random.intBetween(1, 5);

@@ -31,7 +31,7 @@ export interface MachineClocks {
 export class MeshClock {
   readonly bootId: string;
   /** Called when the machine's clock has jumped. */
-  onJump: () => void = () => {};
+  onJump: (jumpMs: number) => void = () => {};
   readonly #machine: MachineClocks;
   readonly #listeners = new Set<(stepMs: number) => void>();
   #correctionMs = 0;
@@ -77,7 +77,7 @@ export class MeshClock {
     this.#correctionMs = this.#isConfirmed && Math.abs(carriedMs) > CLOSE_MS ? carriedMs : 0;
     const stepMs = this.#correctionMs - carriedMs;
     if (stepMs !== 0) this.#notify(stepMs);
-    this.onJump();
+    this.onJump(jumpMs);
   }
 
   /** Returns the time since the boot, including suspensions. */

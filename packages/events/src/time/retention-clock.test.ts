@@ -18,9 +18,12 @@ function newMachine() {
   const warnings: string[] = [];
   const state = { trueMs: START_MS, errorMs: 0 };
   const clock = { nowMs: () => state.trueMs, wallMs: () => state.trueMs + state.errorMs } as HostClock;
-  const start = () => {
+  const start = (agreement?) => {
     const problems = new Problems({ ...clock, inBackground: () => () => {} }, ({ kind }) => warnings.push(kind.name));
-    return new RetentionClock({ clock, diskAt, report: (notice, lasts) => raiseNotice(problems, {}, notice, lasts) });
+    return new RetentionClock(
+      { clock, diskAt, report: (notice, lasts) => raiseNotice(problems, {}, notice, lasts) },
+      agreement,
+    );
   };
   const pass = (retention: RetentionClock, ms: number) => {
     for (const endMs = state.trueMs + ms; state.trueMs < endMs; retention.tick()) {
@@ -132,4 +135,29 @@ test("without the file, the newest event of all logs decides whether the clock i
   pass(retention, DAY_MS);
   expect(retention.sinceTime(START_MS - YEAR_MS)).toBe(YEAR_MS + DAY_MS + 1_000);
   expect(warnings).toEqual([]);
+});
+
+test("after a holiday, the time counts as far as both the machine and a keeper vouch for it", () => {
+  const { run, stayOff, start } = newMachine();
+  expect(start().vouchedMs).toBe(0);
+  run(2 * DAY_MS);
+  stayOff(20 * DAY_MS);
+  const retention = start();
+  expect(retention.vouchedMs).toBe(START_MS + 2 * DAY_MS);
+  for (const [vouched, counted] of [
+    [10, 10],
+    [365, 22],
+  ]) {
+    retention.catchUp(START_MS + vouched * DAY_MS);
+    expect(retention.sinceTime(START_MS)).toBe(counted * DAY_MS);
+  }
+});
+
+test("a time that only a keeper shows adds no age, however long the node follows it", () => {
+  const { run, state, start, pass } = newMachine();
+  run(2 * DAY_MS);
+  state.errorMs = YEAR_MS;
+  const retention = start({ isExpected: true, isProven: () => false, isFollowing: () => true });
+  pass(retention, 20 * DAY_MS);
+  expect(retention.sinceTime(START_MS)).toBe(22 * DAY_MS);
 });

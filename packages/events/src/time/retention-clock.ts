@@ -7,8 +7,10 @@
  * 3. The trusted time takes over the part of a gap that has lasted through a probation of running time.
  * 4. Without the file, nothing vouches for the machine's clock. During its first probation, the node therefore counts
  *    only its running time. If its newest event is over a week old, the time since that event counts as a gap.
+ * 5. If a keeper confirms the machine's clock, the trusted time catches up with the keeper's trusted time at once. A
+ *    time that only one other machine shows passes no probation.
  *
- * `Topics` owns the clock and ends it with `close`.
+ * `Clocks` owns this clock, and `Topics` closes it after the logs.
  */
 
 import { backOffMs, MeshError } from "@meshwork/base";
@@ -31,7 +33,7 @@ const SETTLING_MS = 600_000;
 const WARNED_GAP_MS = 7 * DAY_MS;
 /** Each write of the file costs an SD card several blocks. */
 const FIRST_PAUSE_MS = 180_000;
-/** A node without the file warns only after this time, because a log that opens later may have newer events. */
+/** A warning waits this long if a comparison of clocks, or a log with newer events, may still end the doubt. */
 const OPENING_MS = 60_000;
 
 /** A moment in the life of this node, from which `since` measures. */
@@ -41,7 +43,20 @@ export interface Moment {
   readonly wallMs: number | undefined;
 }
 
+/** What the comparison with other nodes says about this node's time. */
+interface Agreement {
+  /** Whether the node has compared its clock in an earlier run. */
+  readonly isExpected: boolean;
+  /** Whether two machines have shown the time. */
+  readonly isProven: () => boolean;
+  /** Whether the node uses a keeper's time instead of its machine's time. */
+  readonly isFollowing: () => boolean;
+}
+
+const ALONE: Agreement = { isExpected: false, isProven: () => false, isFollowing: () => false };
+
 export class RetentionClock {
+  readonly #agreement: Agreement;
   readonly #host: Pick<EventsHost, "clock" | "report">;
   readonly #file: SmallFile;
   /** The running time, minus the monotonic time of this process. */
@@ -56,13 +71,15 @@ export class RetentionClock {
   /** Only without the file: the machine's time at the start, and the newest earlier timestamp in the logs. */
   #first: { readonly startMs: number; newestMs: number } | undefined;
   #isUsed = false;
+  #wasProven = false;
   /**
    * The first write stores the trusted time at once. The pause between later writes doubles up to an hour, so that even
    * short runs that end in a crash count.
    */
   #store = { atMs: Number.POSITIVE_INFINITY, pauseMs: 0, writes: 0 };
 
-  constructor(host: Pick<EventsHost, "clock" | "report" | "diskAt">) {
+  constructor(host: Pick<EventsHost, "clock" | "report" | "diskAt">, agreement: Agreement = ALONE) {
+    this.#agreement = agreement;
     this.#host = host;
     this.#file = new SmallFile(host.diskAt(""), "retention-clock", "clock");
     const { ranMs = 0, offsetMs, gapMs, sinceMs = ranMs } = readCache(this.#file, numbersIn) ?? {};
@@ -101,13 +118,33 @@ export class RetentionClock {
     if (gapMs < -HOUR_MS && clock.nowMs() < this.#settledAtMs) return { ranMs, trustedMs: wallMs - gapMs, gapMs };
     const old = this.#gap !== undefined && this.#gap.ms * gapMs > 0 ? this.#gap : { ms: gapMs, sinceMs: ranMs };
     const gap = Math.abs(gapMs) < Math.abs(old.ms) ? { ms: gapMs, sinceMs: old.sinceMs } : old;
-    this.#gap = Math.abs(gapMs) < TOLERANCE_MS ? undefined : gap;
+    const isHearsay = this.#agreement.isFollowing() && !this.#agreement.isProven();
+    this.#gap = isHearsay || Math.abs(gapMs) < TOLERANCE_MS ? undefined : gap;
     if (this.#gap === undefined || ranMs - gap.sinceMs < probationOf(gap.ms))
       return { ranMs, trustedMs: ranMs + this.#offsetMs, gapMs };
-    this.#offsetMs += gap.ms;
-    if (this.#startGapMs !== undefined) this.#startGapMs -= gap.ms;
+    this.#believe(gap.ms);
     this.#gap = undefined;
     return this.#read();
+  }
+
+  #believe(gapMs: number): void {
+    this.#offsetMs! += gapMs;
+    if (this.#startGapMs !== undefined) this.#startGapMs -= gapMs;
+  }
+
+  /** The trusted time as other nodes may rely on it. It is 0 during this node's first probation. */
+  get vouchedMs(): number {
+    const { ranMs, trustedMs = 0 } = this.#read();
+    return ranMs < PROBATION_MS ? 0 : Math.floor(trustedMs);
+  }
+
+  /** Applies rule 5 with the `vouchedMs` of a keeper. */
+  catchUp(vouchedMs: number): void {
+    const { trustedMs = vouchedMs, gapMs = 0 } = this.#read();
+    const ms = Math.min(gapMs, vouchedMs - trustedMs);
+    if (ms < TOLERANCE_MS) return;
+    this.#believe(ms);
+    this.#first = undefined;
   }
 
   now(): Moment {
@@ -153,22 +190,32 @@ export class RetentionClock {
     this.#store.atMs = Math.min(this.#store.atMs, this.#host.clock.nowMs() + this.#store.pauseMs);
     if (this.#store.pauseMs === 0) this.tick();
     const isOpening = this.#host.clock.nowMs() < this.#settledAtMs - SETTLING_MS + OPENING_MS;
-    if ((isOpening && this.#first?.newestMs) || !this.#isInDoubt()) return;
+    if (!this.#isInDoubt() || (isOpening && (this.#first?.newestMs || this.#agreement.isExpected))) return;
     const { gapMs } = this.#read();
     const why =
       gapMs === undefined
         ? "this machine's clock has not been set"
         : `this machine's clock is ${textOfSpan(gapMs)} ${gapMs > 0 ? "ahead of" : "behind"} the time that the node has counted`;
     const next = gapMs !== undefined && gapMs > 0 ? textOfSpan(probationOf(gapMs)) : undefined;
+    const summary = "the node doubts its clock, and deletes old events later";
     const detail =
       next === undefined ? why : `${why}; if the clock is right, retention catches up after ${next} of running`;
-    this.#host.report({ kind: "clock-doubted", error: new MeshError("MESH_E_CLOCK", detail) }, () => this.#isInDoubt());
+    this.#host.report({ kind: "clock-doubted", error: new MeshError("MESH_E_CLOCK", detail, { summary }) }, () =>
+      this.#isInDoubt(),
+    );
   }
 
   #isInDoubt(): boolean {
     const { gapMs } = this.#read();
     this.#startGapMs ??= gapMs;
-    if (gapMs === undefined || gapMs <= -HOUR_MS || gapMs >= WARNED_GAP_MS) return true;
+    if (gapMs === undefined) return true;
+    // A node that follows a keeper has the problem `clock-differs` instead.
+    if (this.#agreement.isFollowing()) return false;
+    const isProven = this.#agreement.isProven();
+    if (!isProven && (gapMs <= -HOUR_MS || gapMs >= WARNED_GAP_MS)) return true;
+    // The first agreement explains the gap. A later jump is doubted again, because both nodes may share one machine.
+    if (isProven && !this.#wasProven) this.#startGapMs = gapMs;
+    this.#wasProven ||= isProven;
     // A jump is over once the clock agrees with the trusted time again.
     if (Math.abs(gapMs) < HOUR_MS) this.#startGapMs = gapMs;
     return Math.abs(gapMs - this.#startGapMs!) >= HOUR_MS;

@@ -2,7 +2,7 @@
 import { TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { expect, test, vi } from "vitest";
 import type { KeepLimits, ReadTopicOptions } from "../api/types.js";
-import { eventually, folderOfTopic, listEachOther, textsOf } from "../testing/topic-helpers.js";
+import { eventually, folderOfTopic, listEachOther, tellingNoTime, textsOf } from "../testing/topic-helpers.js";
 import { type MachineOptions, VirtualMesh } from "../testing/virtual-mesh.js";
 import type { VirtualNode } from "../testing/virtual-node.js";
 
@@ -95,6 +95,7 @@ scenario("the events of a revoked writer stay readable", async (mesh) => {
 
 scenario("since leaves out old events that arrived late", async (mesh) => {
   const [office, till, laptop] = [mesh.start("office", keeping()), mesh.start("till"), mesh.start("laptop")];
+  tellingNoTime(office);
   mesh.machine("laptop").clockErrorMs = -10 * MINUTE_MS;
   const times = await sell(mesh, till, numbers(0, 40));
   await sell(mesh, laptop, ["500"]);
@@ -104,6 +105,7 @@ scenario("since leaves out old events that arrived late", async (mesh) => {
 
 scenario("since notices a lost object although the next object has only older events", async (mesh) => {
   const [office, till, laptop] = [mesh.start("office", keeping()), mesh.start("till"), mesh.start("laptop")];
+  tellingNoTime(office);
   mesh.machine("laptop").clockErrorMs = -10 * MINUTE_MS;
   const times = await sell(mesh, till, numbers(0, 12));
   await sell(mesh, laptop, numbers(100, 150));

@@ -14,7 +14,8 @@ import { PartialBatches } from "@meshwork/replicator";
 import type { KeepLimits } from "../api/types.js";
 import { hasArchived } from "../archive/state-file.js";
 import type { EventsHost } from "../host.js";
-import { RetentionClock } from "../time/retention-clock.js";
+import { Clocks } from "../time/clocks.js";
+import type { RetentionClock } from "../time/retention-clock.js";
 import { meshOf, nameOf, realmOf } from "../topic-keys.js";
 import { LinkedTopics } from "./access/linked-topics.js";
 import { TopicRealms } from "./access/realms.js";
@@ -115,6 +116,7 @@ export class Topics {
    * with `archive`.
    */
   readonly groupCopies: GroupCopies | undefined;
+  readonly clocks: Clocks;
   readonly retentionClock: RetentionClock;
   readonly partialBatches: PartialBatches;
   readonly #unopened: UnopenedTopics;
@@ -159,6 +161,7 @@ export class Topics {
     const realms = new TopicRealms(host);
     this.followed = follow.map((name) => `${host.self.mesh}/${name}`);
     const rights = new TopicRights({ host, kept, followed: this.followed, realms, rules, keeperTypes });
+    this.clocks = new Clocks(host, (node) => rights.mayKeepRoster(node));
     const passes = new WriterPasses({ host, realms, rights });
     const folders = new TopicFolders(host, realms);
     const tenants = new Tenants({ host, realms, folders });
@@ -183,7 +186,7 @@ export class Topics {
       this.delays.keepersChanged();
       void this.#keepersChanged(name);
     });
-    this.retentionClock = new RetentionClock(host);
+    this.retentionClock = this.clocks.retention;
     this.partialBatches = new PartialBatches(host.clock, host.shares.own);
     this.#widths = new BatchWidths(host, kept);
     const context: ReplicaContext = {
@@ -278,6 +281,7 @@ export class Topics {
    */
   async start(): Promise<void> {
     const { mesh } = this.host.self;
+    this.clocks.start();
     const error = this.rights.mistakeIn(mesh);
     if (error !== undefined) this.host.report({ kind: "types-in-open-mesh", error }, () => !this.realms.isClosed(mesh));
     if (this.kept.names.length + this.followed.length > 0)
@@ -422,7 +426,7 @@ export class Topics {
       void this.#openStored();
     }
     if (checksFiles) this.#retry();
-    this.retentionClock.tick();
+    this.clocks.tick(this.replicas.opened.reduce((sum, { log }) => sum + log.writtenBytes, 0));
     this.partialBatches.tick();
     this.#widths.tick(this.#isWriter);
     for (const replica of this.replicas.opened) {
@@ -500,6 +504,7 @@ export class Topics {
   }
 
   async close(): Promise<void> {
+    this.clocks.close();
     this.readings.close();
     this.#searches.close();
     this.partialBatches.close();

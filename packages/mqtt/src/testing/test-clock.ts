@@ -13,6 +13,7 @@ export class TestClock extends VirtualClock implements HostClock {
 
   readonly #pending = new Set<object>();
   readonly wallMs = (): number => Math.floor(EPOCH_MS + this.nowMs());
+  readonly machineMs = this.wallMs;
   readonly soon = (run: () => void): void => void this.after(0, run);
 
   readonly inBackground = (ms: number, run: () => void): (() => void) => {

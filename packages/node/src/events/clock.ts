@@ -5,8 +5,9 @@ import { uptime } from "node:os";
 import { type HostClock, MeshClock } from "@meshwork/events";
 import { REAL_CLOCK } from "@meshwork/log";
 
-export const TIMERS: Omit<HostClock, "wallMs"> = {
+export const MACHINE_CLOCK: Omit<HostClock, "wallMs"> = {
   ...REAL_CLOCK,
+  machineMs: () => Date.now(),
   inBackground: (ms, run) => {
     const timer = setTimeout(run, ms).unref();
     return () => clearTimeout(timer);
@@ -14,10 +15,10 @@ export const TIMERS: Omit<HostClock, "wallMs"> = {
   soon: (run) => void setImmediate(run),
 };
 
-export const hostClockOf = ({ wallMs }: MeshClock): HostClock => ({ ...TIMERS, wallMs });
+export const hostClockOf = ({ wallMs }: MeshClock): HostClock => ({ ...MACHINE_CLOCK, wallMs });
 
 export const createMeshClock = (): MeshClock =>
-  new MeshClock({ wallMs: () => Date.now(), nowMs: REAL_CLOCK.nowMs, ...bootOfMachine() });
+  new MeshClock({ wallMs: MACHINE_CLOCK.machineMs, nowMs: REAL_CLOCK.nowMs, ...bootOfMachine() });
 
 function bootOfMachine(): { readonly bootId: string; readonly uptimeMs: () => number } {
   const uptimeMs = () => uptime() * 1_000;

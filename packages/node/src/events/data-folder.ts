@@ -4,7 +4,7 @@ import { MeshError, type Problems } from "@meshwork/base";
 import { textOf } from "@meshwork/events/values";
 import { DeferredFolder, type Folder, NodeFolder, syncLog, type Text } from "@meshwork/log";
 import { NODE_PROBLEMS } from "../problem-table.js";
-import { TIMERS } from "./clock.js";
+import { MACHINE_CLOCK } from "./clock.js";
 
 export function dataFolder(dataDir: string, directory: string, syncEveryMs: number, problems: Problems): Folder {
   // `join` returns a tree of partial strings that is four times as large as the path. Each topic keeps five folders.
@@ -21,7 +21,7 @@ export function dataFolder(dataDir: string, directory: string, syncEveryMs: numb
       new MeshError("MESH_E_DATA_DIR", `${why}: ${textOf(cause)}`, { cause }),
     );
   };
-  return new DeferredFolder(path, { everyMs: syncEveryMs, clock: TIMERS, onFailed });
+  return new DeferredFolder(path, { everyMs: syncEveryMs, clock: MACHINE_CLOCK, onFailed });
 }
 
 /**

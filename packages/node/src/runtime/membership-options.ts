@@ -98,6 +98,7 @@ function ownDescription(
       ...labels.current,
       readsIncrements: true,
       readsExcerpts: true,
+      ...((labels.current.keeps?.length ?? 0) > 0 && { tellsTime: true }),
       ...(compacts.length > 0 && { compacts }),
       ...((labels.current.keeps?.length ?? 0) > 0 && { holdsDelays: true }),
       ...(credential !== undefined && (labels.current.keeps?.length ?? 0) > 0 && { takesLeaves: true }),

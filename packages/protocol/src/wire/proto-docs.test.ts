@@ -59,6 +59,7 @@ test("records and envelopes", () => {
     hasArchive: true,
     holdsDelays: true,
     readsExcerpts: true,
+    tellsTime: true,
     knowsEarlierReaders: true,
     compacts: ["sales"],
     problemsDigest: 7,

@@ -80,6 +80,8 @@ export interface NodeRecord {
   readonly holdsDelays?: true;
   /** True if the node reads and serves excerpts of wide batches. Earlier versions exchange only whole batches. */
   readonly readsExcerpts?: true;
+  /** True if the node is a keeper that compares clocks. Earlier versions do not. */
+  readonly tellsTime?: true;
   /** True if the node is a keeper that knows a member or leaf without `readsExcerpts`. */
   readonly knowsEarlierReaders?: boolean;
   /** The entries of `keeps` that the node compacts. Earlier versions do not tell. */
@@ -187,6 +189,7 @@ const RECORD = new Message({
   readsExcerpts: optional(flag(36)),
   knowsEarlierReaders: optional(flag(37)),
   compacts: optional(bytes(38, LABEL_LIMITS.topics, "compacted topics")),
+  tellsTime: optional(flag(39)),
 });
 
 /**
@@ -263,6 +266,7 @@ function slim(fields: ReturnType<typeof RECORD.read>): NodeRecord {
     ...(fields.readsExcerpts ? { readsExcerpts: true } : {}),
     ...(fields.knowsEarlierReaders ? { knowsEarlierReaders: true } : {}),
     ...(fields.compacts ? { compacts: sorted(keeps).filter((_, index) => fields.compacts!.includes(index)) } : {}),
+    ...(fields.tellsTime ? { tellsTime: true } : {}),
     ...(fields.takesLeaves ? { takesLeaves: true } : {}),
     ...(fields.isDiskLow ? { isDiskLow: true } : {}),
     ...(fields.isDiskReadOnly ? { isDiskReadOnly: true } : {}),

@@ -9,7 +9,14 @@
  *    out all other nodes.
  */
 import { MeshError } from "@meshwork/base";
-import { classifyName, type DirectoryEntry, isLocalTopic, type Rule, type TopicKind } from "@meshwork/protocol";
+import {
+  classifyName,
+  type DirectoryEntry,
+  isLocalTopic,
+  type Rule,
+  SITES_TOPIC,
+  type TopicKind,
+} from "@meshwork/protocol";
 import type { EventsHost, Peer } from "../../host.js";
 import { RIGHTS, type Right, typesThatKept, typesThatWrote, typesWith, whyForbidden } from "../../rule-rights.js";
 import { meshOf, realmOf } from "../../topic-keys.js";
@@ -217,6 +224,15 @@ export class TopicRights {
       isAmong(this.ruleOf(key)?.keepers, type);
     if (!isAmong(readers, type)) host.report({ kind: "false-keeper", topic: key, keeper: keeper.name }, isUnchanged);
     return isAmong(readers, type) && (keeperTypes.length === 0 || isAmong(keeperTypes, type));
+  }
+
+  /** Whether the node has the rights to keep and to write the roster. A keeper of time needs them. */
+  mayKeepRoster(node: DirectoryEntry): boolean {
+    const { host, keeperTypes, realms } = this.#options;
+    const key = `${node.mesh}/${SITES_TOPIC}`;
+    const rule = this.ruleOf(key);
+    const lists = [rule?.keepers ?? rule?.writers, keeperTypes.length > 0 && node.id !== host.self.id && keeperTypes];
+    return !this.#awaitsRules(key) && lists.every((types) => !types || isAmong(types, realms.provenTypeOf(node)));
   }
 
   /** Tells the operator where the options `keep` and `follow` and the rules do not fit together. */
