@@ -127,3 +127,19 @@ test.each([60_000, 65_000, 66_000, 120_000])(
     await log.close();
   },
 );
+
+test("a reused buffer changes no stored event, however much a wide batch has shrunk", async () => {
+  for (let count = 270; count <= 310; count += 5) {
+    const log = await openLog(new SimulatedDisk(), { mayWiden: () => true });
+    const all: PackedEvents[] = [];
+    const packer = new EventPacker((events) => all.push(events));
+    for (const letter of "abc") {
+      for (let at = 0; at < count; at++) packer.add(Buffer.alloc(200, letter), { key: `${at}` });
+      packer.flush();
+      if (letter === "a") await add(log, all[0]!);
+    }
+    const intact = (await batchesOf(log)).flatMap(eventsOf).filter((event) => event.includes("a".repeat(200)));
+    expect(intact.length).toBe(count);
+    await log.close();
+  }
+});

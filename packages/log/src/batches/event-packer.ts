@@ -30,8 +30,8 @@ const BUFFER_BYTES = HEAD_BYTES + BATCH_BYTES;
 const CHARACTER_BYTES = 3;
 const GROWTH = 8;
 /**
- * If the events fill no more of a buffer than this, as with a slow stream, the packer passes on a copy. A view would
- * keep the whole buffer in memory, because a log caches its last write up to this size.
+ * If the events fill no more of a buffer than this, as with a slow stream, the packer passes on a copy. A log caches its
+ * last write up to this size, so the packer must never reuse the memory of such a write.
  */
 const MAX_COPIED_BYTES = 64 * 1024;
 /** Without the reuse of buffers, V8 would run a full garbage collection after every few megabytes of events. */
@@ -193,7 +193,8 @@ export class EventPacker {
     const [places, byteCount] = [this.#drafts, this.#usedBytes];
     if (places.length === 0) return;
     const buffer = this.#buffer;
-    const isCopied = byteCount <= MAX_COPIED_BYTES;
+    // A wide batch drops the headers of all drafts but the first.
+    const isCopied = byteCount - HEAD_BYTES * (places.length - 1) <= MAX_COPIED_BYTES;
     const bytes = isCopied ? Buffer.from(buffer.subarray(0, byteCount)) : buffer.subarray(0, byteCount);
     if (!isCopied) this.#buffer = this.#free.pop() ?? Buffer.allocUnsafeSlow(BUFFER_BYTES);
     const release = () => {
