@@ -361,7 +361,7 @@ export class Outbox {
   flush(): Promise<void> | undefined {
     this.#cancel?.();
     this.#cancel = undefined;
-    const parts = this.#parts;
+    const [parts, isLarge] = [this.#parts, this.#bytes >= MAX_BYTES];
     this.#parts = [];
     this.#bytes = 0;
     if (parts.length > 0) {
@@ -369,6 +369,8 @@ export class Outbox {
       this.#options.onSend();
       this.#isSending = false;
     }
+    // Joining the question to the batches would copy them all. If their write fails, so does the question's write.
+    if (this.#isAsking && isLarge) void this.#options.write(joined(parts.splice(0)))?.catch(() => {});
     if (this.#isAsking) parts.push(QUESTION);
     this.#isAsking = false;
     return parts.length > 0 ? this.#options.write(joined(parts)) : undefined;

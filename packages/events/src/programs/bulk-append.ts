@@ -29,6 +29,8 @@ const WINDOW_BYTES = 4 * 1024 * 1024;
 const SMALL_WINDOW_BYTES = 2 * 1024 * 1024;
 /** The pool `diskQueue` is smaller than this on a machine with less than 1 GiB of memory. */
 const SMALL_QUEUE_BYTES = 32 * 1024 * 1024;
+/** Four buffers fill one chunk of a push. Shorter turns would cause more writes, and each write needs a sync. */
+const TURN_BYTES = 448 * 1024;
 /** Comparing this many events with the stored ones takes a few milliseconds. */
 const SKIPS_PER_TURN = 1_000;
 
@@ -48,10 +50,11 @@ export class BulkAppend implements Series {
   #waitingBytes = 0;
   #stored = 0;
   /**
-   * Once the window has been full, the caller lets the event loop run after each buffer of events, so that the next
-   * write and the next push begin as soon as they can. A list that fits into the window is still taken in one piece.
+   * Once the window has been full, the caller lets the event loop run after each `TURN_BYTES`, so that the next
+   * write and the next push can begin. A list that fits into the window is still taken in one piece.
    */
   #takesTurns = false;
+  #turnBytes = 0;
   #isTurnOver = false;
   #changed = () => {};
 
@@ -99,7 +102,8 @@ export class BulkAppend implements Series {
     if (this.error !== undefined) return;
     const [count, bytes] = [countIn(events), sizeIn(events)];
     this.#waitingBytes += bytes;
-    this.#isTurnOver = this.#takesTurns && !(events instanceof Uint8Array);
+    this.#turnBytes += bytes;
+    this.#isTurnOver = this.#takesTurns && this.#turnBytes >= TURN_BYTES;
     this.#topics.programs.append(this.#topic, events, this.#how(count), this.#doneWith(count, bytes));
   }
 
@@ -141,6 +145,7 @@ export class BulkAppend implements Series {
   /** Resolves when further events may be added. Rejects if an event could not be stored. */
   async wait(): Promise<void> {
     this.#takesTurns = true;
+    this.#turnBytes = 0;
     this.#isTurnOver = false;
     if (this.#waitingBytes < this.#windowBytes)
       await new Promise<void>((resolve) => this.#topics.host.clock.soon(resolve));

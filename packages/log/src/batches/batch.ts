@@ -320,7 +320,7 @@ export function labelledEventsOf({ bytes }: Batch): Buffer[] {
 function countEvents(bytes: Buffer): number {
   let count = 0;
   let at = HEAD_BYTES;
-  for (; at + LENGTH_BYTES <= bytes.length; count++) at += LENGTH_BYTES + bytes.readUInt32BE(at);
+  for (; at + LENGTH_BYTES <= bytes.length; count++) at = endOfEventAt(bytes, at);
   if (at !== bytes.length) throw new DecodeError("events do not fill the batch", HEAD_BYTES);
   return count;
 }

@@ -2,7 +2,8 @@
  * Writes events straight into the memory of their future batches, so that an event needs no object and no further copy.
  * One buffer holds one draft, or several small drafts if the events have many keys. The log may join those drafts.
  *
- * Each `BulkAppend` and each `UnitPacker` has its own packer, which fills one buffer at a time, and keeps at most `MAX_FREE_BUFFERS` more.
+ * Each `BulkAppend` and each `UnitPacker` has its own packer, which fills one buffer at a time. All packers share at most
+ * `MAX_FREE_BUFFERS` free buffers, which the garbage collector takes when no packer is left.
  */
 import {
   type EventLabels,
@@ -35,7 +36,7 @@ const GROWTH = 8;
  */
 const MAX_COPIED_BYTES = 64 * 1024;
 /** Without the reuse of buffers, V8 would run a full garbage collection after every few megabytes of events. */
-const MAX_FREE_BUFFERS = 16;
+const MAX_FREE_BUFFERS = 32;
 const NO_LABELS: EventLabels = {};
 /**
  * `PackedEvents` normally become batches of their own. If they are fewer than this, they share batches with the other
@@ -77,12 +78,20 @@ export function unpack({ drafts }: PackedEvents): Uint8Array[] {
   return events;
 }
 
+let sharedFree: WeakRef<Buffer[]> | undefined;
+
+function freeBuffers(): Buffer[] {
+  const free = sharedFree?.deref() ?? [];
+  sharedFree = new WeakRef(free);
+  return free;
+}
+
 export class EventPacker {
   readonly #onPacked: (events: PackedEvents) => void;
   /** The buffer grows to `BUFFER_BYTES`, so that a few events need little memory. */
   #buffer: Buffer = Buffer.alloc(0);
   #usedBytes = 0;
-  readonly #free: Buffer[] = [];
+  readonly #free: Buffer[] = freeBuffers();
   /** For each draft in the buffer, the offset at which it begins and the number of its events. */
   #drafts: { readonly from: number; count: number }[] = [];
   /** The keys in the last draft. */

@@ -12,8 +12,8 @@ import { isLabelled, likelyKeyOf, likelyKeyOffset } from "@meshwork/protocol";
 const MAX_LEVELS = 4;
 const SLASH = "/".charCodeAt(0);
 const MAX_ASCII = 0x7f;
-/** These two numbers define FNV-1a. */
-const [OFFSET_BASIS, PRIME] = [0x811c9dc5, 0x01000193];
+/** These two numbers define FNV-1a. They are signed, so that V8 computes with integers. */
+const [OFFSET_BASIS, PRIME] = [0x811c9dc5 | 0, 0x01000193];
 
 /** Reduces the hash to 30 bits, so that V8 can store it as a small integer without an allocation. */
 const finish = (state: number): number => (state ^ (state >>> 15)) & 0x3fffffff;
@@ -75,7 +75,7 @@ export function hashKeyOfEvent(bytes: Uint8Array, from: number, end: number, beg
   const lengthAt = likelyKeyOffset(bytes, from, end);
   if (lengthAt >= 0) {
     const keyEnd = lengthAt + 1 + bytes[lengthAt]!;
-    let state = OFFSET_BASIS | 0;
+    let state = OFFSET_BASIS;
     let at = lengthAt + 1;
     for (let levels = 0; at < keyEnd && bytes[at]! <= MAX_ASCII; at++) {
       if (bytes[at] === SLASH && ++levels <= MAX_LEVELS) beginnings?.add(finish(state));

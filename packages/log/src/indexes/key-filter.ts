@@ -25,23 +25,35 @@ function bitsOf(hash: number): number {
 export function filterOf(lists: readonly Buffer[]): Buffer {
   const count = lists.reduce((sum, { length }) => sum + length / HASH_BYTES, 0);
   let words = new Int32Array(2 ** Math.ceil(Math.log2(count / 2 + 1)));
-  for (const hashes of lists) {
-    for (let at = 0; at < hashes.length; at += HASH_BYTES) {
-      const hash = hashes.readUInt32BE(at);
-      words[hash % words.length]! |= bitsOf(hash);
-    }
-  }
+  for (const hashes of lists) addHashes(words, hashes);
   // Halve the filter as long as few of its bits are set. The initial size is based on `count`, and is usually far too
   // large: a key that occurs in many blocks of the file is counted once for each block.
   while (words.length > 1) {
-    const all = words;
-    const half = all.subarray(all.length / 2).map((word, at) => word | all[at]!);
-    if (half.reduce((sum, word) => sum + countBits(word), 0) > MAX_FILL * 32 * half.length) break;
+    const half = words.slice(words.length / 2);
+    if (merge(half, words) > MAX_FILL * 32 * half.length) break;
     words = half;
   }
   const filter = Buffer.allocUnsafeSlow(WORD_BYTES * words.length);
   for (let at = 0; at < words.length; at++) filter.writeInt32BE(words[at]!, WORD_BYTES * at);
   return filter;
+}
+
+function addHashes(words: Int32Array, hashes: Buffer): void {
+  const view = new DataView(hashes.buffer, hashes.byteOffset);
+  for (let at = 0; at < hashes.length; at += HASH_BYTES) {
+    const hash = view.getInt32(at);
+    words[hash & (words.length - 1)]! |= bitsOf(hash);
+  }
+}
+
+/** Adds the bits of the first words of `source` to `target`, and returns how many bits of `target` are set. */
+function merge(target: Int32Array, source: Int32Array): number {
+  let count = 0;
+  for (let at = 0; at < target.length; at++) {
+    target[at]! |= source[at]!;
+    count += countBits(target[at]!);
+  }
+  return count;
 }
 
 /** Adds the bits up in pairs, then in fours, and then in bytes (Warren, "Hacker's Delight", chapter 5). */
