@@ -79,7 +79,8 @@ export function apiPage(nodeOptions) {
     "",
     ...Object.entries(FUNCTIONS).flatMap(([name, file]) =>
       methodOf(
-        statementsOf(readFileSync(file, "utf8")).find((each) => each.name?.text === name),
+        // The last documented overload is the general one.
+        statementsOf(readFileSync(file, "utf8")).findLast((each) => each.name?.text === name && each.jsDoc),
         "###",
       ),
     ),

@@ -17,6 +17,18 @@ const LANGUAGES = ["sh", "console", "text", "js", "ts", "json", "rust", "bash", 
  */
 const LEFT_TO_READER = /error TS(2304|18004):/;
 const TSC = join(ROOT, "node_modules/typescript-native/bin/tsc");
+const MISTAKES = [
+  'node.append("sale", { item: "tea", cents: 1 });',
+  'node.append("sales", { item: "tea" });',
+  'node.append("sales", { item: "tea", cents: "1" });',
+  'node.appendAll("sales", [{ item: "tea" }]);',
+  'node.appendAll("sales", [], { labels: (sale) => ({ key: sale.till }) });',
+  'node.read("sale");',
+  'for await (const sale of node.read("sales")) sale.json().price;',
+  'for await (const sale of node.read("sales")) Math.abs(sale.json());',
+  'node.work("sales", { group: "fraud" }, (sale) => sale.json().price);',
+  'prices.set("tea", "350");',
+];
 
 test("every block names its language, so that its commands are found", () => {
   const blocks = PAGES.flatMap((page) => blocksOf(page).map((block) => ({ page, ...block })));
@@ -71,6 +83,10 @@ test("programs of the manual compile with `strict`, as a reader copies them into
       if (input.startsWith("import ")) writeFileSync(join(folder, `${page.replaceAll("/", "-")}-${index}.mts`), input);
   // This program shows that the compiler has checked the types, and has found the library's declarations.
   writeFileSync(join(folder, "wrong.mts"), 'import { startNode } from "meshwork";\nawait startNode(1);');
+  // The program with schemas must not compile with any of these mistakes.
+  const typed = blocksOf("docs/how-to/typed-topics.md")[0]!.lines;
+  const mistakes = MISTAKES.flatMap((line) => ["// @ts-expect-error", line]);
+  writeFileSync(join(folder, "mistakes.mts"), [...typed, ...mistakes].join("\n"));
   const compilerOptions = { strict: true, skipLibCheck: true, target: "es2023", types: ["node"], module: "nodenext" };
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify({ compilerOptions }));
   const { stdout } = spawnSync(process.execPath, [TSC, "--noEmit"], { cwd: folder, encoding: "utf8" });

@@ -33,6 +33,10 @@ export const MESH_ERRORS = {
     what: "a value passed to the library is not valid",
     hint: "the message says what is expected",
   },
+  MESH_E_SCHEMA: {
+    what: "a value does not fit the schema of its topic",
+    hint: "correct the value, or let the schema accept that shape (docs/how-to/typed-topics.md)",
+  },
   MESH_E_BAD_ADDRESS: { what: "a bind address is not valid", hint: "use <ip>:<port>; port 0 picks a free port" },
   MESH_E_DATA_DIR: {
     what: "the data directory cannot be read or written",

@@ -29,6 +29,8 @@
  *
  * @module @meshwork/events
  */
+
+export type * from "./api/schema-types.js";
 export type * from "./api/types.js";
 export { ArchivedWriters } from "./archive/archived-writers.js";
 export type { Bucket, ListedObject, Listing } from "./archive/bucket.js";
@@ -77,5 +79,6 @@ export { checkReserve, reserveOf } from "./topics/storage/disk-space.js";
 export type { FollowedLog } from "./topics/storage/followed-log.js";
 export type { LocalTopic } from "./topics/storage/local-topics.js";
 export { appendTo, checkWritable, type OwnEvent, type Topic, WITHOUT_COPIES } from "./topics/topic.js";
+export { checkSchemas, withSchemas } from "./typed/typed-topics.js";
 export { checkedCopies, checkedLabels, HAS_OWN_REQUEST_NAME } from "./values/arguments.js";
 export { bodyFields, eventJson } from "./values/event-json.js";

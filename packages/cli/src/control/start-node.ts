@@ -6,6 +6,7 @@ import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { MeshError } from "@meshwork/base";
+import { checkSchemas, type TopicSchemas, type TypedTopics, withSchemas } from "@meshwork/events";
 import { type MeshNode, type NodeOptions, readSwitch, startNode as startMeshNode } from "@meshwork/node";
 import { runtimeOf, type Settings, settingsOf } from "@meshwork/node/parts";
 import { CLI_PROBLEMS } from "../problem-table.js";
@@ -26,9 +27,21 @@ interface Commands {
  */
 const HERE = import.meta.dirname ?? __dirname;
 
+/** A node whose topics have schemas. `untyped` is the same node without types and checks. */
+export type TypedNode<Schemas extends TopicSchemas> = Omit<MeshNode, keyof TypedTopics<Schemas>> &
+  TypedTopics<Schemas> & { readonly untyped: MeshNode };
+
+/**
+ * Starts a node whose option `topics` has a Standard Schema for each topic. The node's `append`, `appendAll`, `read`,
+ * `work` and `table` are then typed, and check each value. See docs/how-to/typed-topics.md.
+ */
+export function startNode<Schemas extends TopicSchemas>(
+  options: NodeOptions & { readonly topics: Schemas },
+): Promise<TypedNode<Schemas>>;
 /**
  * Starts a node. The promise resolves when the node has its identity and its name and accepts connections.
- * It then joins its mesh in the background, so a seed that is down does not delay the start.
+ * It then joins its mesh in the background, so a seed that is down does not delay the start. With the further
+ * option `topics`, the node checks values against schemas. See docs/how-to/typed-topics.md.
  *
  * @example
  * const node = await startNode({ mesh: "mesh1", type: "broker", seeds: ["<id>@127.0.0.1:4711"] });
@@ -36,8 +49,13 @@ const HERE = import.meta.dirname ?? __dirname;
  *
  * @throws MeshError with a code from docs/reference/errors.md, for example MESH_E_NO_MESH, MESH_E_BAD_SEED, MESH_E_DATA_DIR or MESH_E_BIND.
  */
-export function startNode(options: NodeOptions = {}): Promise<MeshNode> {
-  return startNodeWith(options, process.env);
+export function startNode(options?: NodeOptions): Promise<MeshNode>;
+export async function startNode(given: NodeOptions & { readonly topics?: TopicSchemas } = {}): Promise<unknown> {
+  if (given?.topics === undefined) return startNodeWith(given, process.env);
+  const { topics, ...options } = given;
+  checkSchemas(topics);
+  const node = await startNodeWith(options, process.env);
+  return withSchemas(node, topics, runtimeOf(node).events.host.report);
 }
 
 /**

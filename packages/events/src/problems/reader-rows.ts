@@ -21,6 +21,16 @@ export const READER_ROWS = {
       }),
     }),
   },
+  misfit: {
+    policy: "incident",
+    severity: "warning",
+    code: "MESH_E_SCHEMA",
+    meaning: "A stored value does not fit the schema that a program has declared, so the program has not got it.",
+    advice: "Correct the writer, or let the schema accept that shape. `mesh read` still shows the event.",
+    describe: ({ topic, what, fault }: OfTopic<{ what: string; fault: string }>, { name }) => ({
+      why: `${name} skips ${what} of ${topic}: ${fault}`,
+    }),
+  },
   "unclear-position": {
     policy: "incident",
     severity: "warning",

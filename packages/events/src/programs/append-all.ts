@@ -21,7 +21,7 @@ import { BulkAppend, type OnStored } from "./bulk-append.js";
  */
 const LINGER_MS = 10;
 
-type Many = Iterable<unknown> | AsyncIterable<unknown>;
+export type Many = Iterable<unknown> | AsyncIterable<unknown>;
 
 /** Resolves with the number of events, when all of them are stored. */
 export async function appendAll(
@@ -165,7 +165,7 @@ async function addStream(
 /**
  * Whether the value is a list or stream of events. Strings and byte arrays do not count, although they are iterable.
  */
-function isMany(events: unknown): events is Many {
+export function isMany(events: unknown): events is Many {
   if (typeof events !== "object" || events === null || ArrayBuffer.isView(events)) return false;
   return Symbol.iterator in events || Symbol.asyncIterator in events;
 }

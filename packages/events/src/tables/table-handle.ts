@@ -112,7 +112,7 @@ export class TableHandle<T> implements TopicTable<T> {
 
   async set(key: string, value: T, options?: TableSetOptions): Promise<void> {
     this.#checkOpen();
-    await this.#table.set(key, bodyOf(value), options);
+    await this.#table.set(key, jsonBodyOf(value), options);
   }
 
   async delete(key: string, options?: TableSetOptions): Promise<void> {
@@ -165,7 +165,7 @@ function* textEntries(changes: Iterable<Change>): Generator<[key: string, text: 
 }
 
 /** Encodes a table's value as JSON. Strings are encoded too, so that the string "1" is not read back as a number. */
-function bodyOf(value: unknown): Uint8Array {
+export function jsonBodyOf(value: unknown): Uint8Array {
   const isJson = value !== undefined && !ArrayBuffer.isView(value) && !(value instanceof ArrayBuffer);
   const body = typeof value === "string" || value === null ? Buffer.from(JSON.stringify(value)) : toBody(value);
   if (isJson && typeof body !== "string") return body;

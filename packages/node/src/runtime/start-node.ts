@@ -29,7 +29,7 @@ export async function startNode(options: NodeOptions = {}, hooks: BootHooks = {}
  * The nodes to close when the process receives a stop signal. They share one signal handler, because the process may
  * exit only when the last node has closed.
  */
-const stoppable = new Set<MeshNode>();
+const stoppable = new Set<Pick<MeshNode, "close">>();
 let removeHandler: (() => void) | undefined;
 /** The number of `stopOnSignals` calls that have not been undone. */
 let uses = 0;
@@ -40,7 +40,7 @@ let uses = 0;
  * of them have closed. Under `nohup` the node keeps running when the terminal is closed. Returns a function that
  * removes the signal handlers.
  */
-export function stopOnSignals(node: MeshNode): () => void {
+export function stopOnSignals(node: Pick<MeshNode, "close" | "closed">): () => void {
   stoppable.add(node);
   void node.closed.then(() => stoppable.delete(node));
   uses += 1;

@@ -20,7 +20,7 @@ interface BatchHooks<T> {
 }
 
 export class BatchIterator<T> implements AsyncIterableIterator<T> {
-  readonly #source: AsyncGenerator<readonly T[]>;
+  #source: AsyncGenerator<readonly T[]>;
   readonly #hooks: BatchHooks<T>;
   #batch: readonly T[] = [];
   #next = 0;
@@ -31,6 +31,12 @@ export class BatchIterator<T> implements AsyncIterableIterator<T> {
   constructor(source: AsyncGenerator<readonly T[]>, hooks: BatchHooks<T> = {}) {
     this.#source = source;
     this.#hooks = hooks;
+  }
+
+  /** Passes the batches through a further stage before the hooks see them. Call this before the first `next`. */
+  through(stage: (source: AsyncGenerator<readonly T[]>) => AsyncGenerator<readonly T[]>): this {
+    this.#source = stage(this.#source);
+    return this;
   }
 
   [Symbol.asyncIterator](): this {

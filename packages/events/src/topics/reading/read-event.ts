@@ -104,15 +104,21 @@ export function newEvents(
   let lost = isLazy || events.length === 0 ? undefined : losses?.lastEventsReached();
   if (lost !== undefined && end?.lost.length) lost = [...lost, ...end.lost.splice(0)];
   if (lost?.length) events.at(-1)!.addLastEvents(lost, position);
-  // `more` tells a program that the next event has already arrived. Some programs store their results only when `more`
-  // is false, so it must be false on the last event that they get. An event that expires before delivery is skipped, so
-  // an earlier event may turn out to be the last. Therefore clear `more` from the end backwards, up to and including an
-  // event that cannot be skipped.
+  markLast(events, includeExpired);
+  return events;
+}
+
+/**
+ * `more` tells a program that the next event has already arrived. Some programs store their results only when `more`
+ * is false, so it must be false on the last event that they get. An event that expires before delivery is skipped, so
+ * an earlier event may turn out to be the last. Therefore clear `more` from the end backwards, up to and including an
+ * event that cannot be skipped.
+ */
+export function markLast(events: readonly ReadEvent[], includeExpired = false): void {
   for (let at = events.length - 1; at >= 0; at--) {
     events[at]!.more = false;
     if (includeExpired || events[at]!.expires === undefined) break;
   }
-  return events;
 }
 
 /**
