@@ -120,11 +120,13 @@ export class Appender {
     if (this.#isResumed && hasSpace && !isRefused && this.#preparing === 0) return void this.#store(events, how, done);
     this.#preparing++;
     const earlier = this.#prepared;
+    const endWaiting = this.#options.onWaiting?.(events);
     const ended = this.#prepare(how.timeoutMs)
       .then(() => earlier)
       .then(
         () => {
           this.#preparing--;
+          endWaiting?.();
           this.#store(events, how, done);
         },
         (error) => {
@@ -145,7 +147,10 @@ export class Appender {
     send: (batches: readonly Batch[]) => Promise<void>,
   ): Promise<EventName> {
     await this.#prepare(timeoutMs);
-    return this.#options.log.appendAfter(events, send);
+    const { log, stamps } = this.#options;
+    await stamps?.settled();
+    const endSending = stamps?.beginSending();
+    return log.appendAfter(events, send).finally(endSending);
   }
 
   /** Rejects if no event can be appended now. */

@@ -42,7 +42,7 @@ export class PushLane extends Lane {
 
   async run(): Promise<void> {
     const { replicator, policy } = this;
-    const { id, log, clock, network } = replicator.options;
+    const { id, log, clock, network, stamps } = replicator.options;
     const { keeper, has } = this.decision;
     const frames = offerOf(network);
     const channel = await this.open(TOPIC_OPERATIONS.give, this.#request(frames));
@@ -71,6 +71,8 @@ export class PushLane extends Lane {
     const stop = () => this.end.abort();
     ended.then(stop, stop);
     await Promise.race([answered, ended]);
+    const settling = stamps?.settled(keeper);
+    if (settling !== undefined) await settling;
     this.outbox = outbox;
     const confirmed = () => this.#confirmed!;
     const position = (has ?? log.seen)
@@ -86,10 +88,12 @@ export class PushLane extends Lane {
     };
     const push = { outbox, position, signal: this.end.signal, confirmed, stop: stopIdle };
     const stopWatching = policy.begin(push);
+    const endSending = push.signal.aborted ? undefined : stamps?.beginSending();
     try {
       await this.#sendLog(push);
     } finally {
       stopWatching();
+      endSending?.();
     }
     await outbox.flush();
     if (policy.written !== undefined) await policy.written;

@@ -1,7 +1,7 @@
 /** Defines what the owner of a `Replicator` passes in, and what the replicator offers to its parts. */
 
 import type { MeshError } from "@meshwork/base";
-import type { Batch, Clock, Log, Position } from "@meshwork/log";
+import type { Batch, Clock, Log, PackedEvents, Position } from "@meshwork/log";
 import type { TopicLimits } from "@meshwork/protocol";
 import type { CatchUp } from "./catch-up.js";
 import type { Network } from "./channel.js";
@@ -77,6 +77,10 @@ export interface ReplicatorOptions {
   readonly onCopied: () => void;
   /** Called when no keeper can tell which of a writer's events a reader has read, so that it may get some again. */
   readonly onUnclear?: (writer: string) => void;
+  /** Lets the node correct the times of its events before they first leave it. */
+  readonly stamps?: { settled(keeper?: string): Promise<void> | undefined; beginSending(): () => void } | undefined;
+  /** Called when appended events have to wait. The result is called before they go to the log. */
+  readonly onWaiting?: (events: Uint8Array | PackedEvents) => () => void;
   /** Called with the batches that this node pushes to a keeper. */
   readonly onPush?: ((keeper: string, batches: readonly Batch[]) => void) | undefined;
   /**

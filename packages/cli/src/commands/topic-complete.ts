@@ -79,6 +79,10 @@ export async function showComplete(context: CommandContext, node: MeshNode, mesh
   if (json) return printJson(context, answer);
   const moments = new Moments(io.env, answer.atMs);
   for (const line of inWords(answer, moments)) io.out(`${line}\n`);
+  for (const site of answer.undated ?? [])
+    io.out(
+      `${siteTitle(site)} wrote ${eventsText(site.events)} while its clock was wrong, which a read by time may miss\n`,
+    );
   for (const consumer of answer.behind) io.out(`${behindInWords(consumer, topic, moments)}\n`);
   for (const hint of [...hintsFor(answer), ...hintsForConsumers(answer)]) io.err(`${hint}\n`);
 }

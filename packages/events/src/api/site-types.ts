@@ -232,6 +232,11 @@ export interface Completeness {
    * never delivered an event of the topic and are not declared as its writers. Keepers before 0.6.0 omit the field.
    */
   readonly absentSites?: readonly Pick<Site, "id" | "name" | "label" | "type">[];
+  /**
+   * These sites have written `events` events under a wrong clock, and could not correct their times. A read by time may
+   * miss these events. They do not affect `isComplete`. The field is absent if there are no such events.
+   */
+  readonly undated?: readonly (Pick<Site, "id" | "name" | "label"> & { readonly events: number })[];
   /** The keeper's position when it answered. A read after this position returns all events that arrived later. */
   readonly position: string;
   /** The name of the keeper that has answered. */

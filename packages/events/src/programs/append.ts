@@ -67,9 +67,9 @@ export function storedLabels(
 ): EventLabels | undefined {
   if (options === undefined) return undefined;
   const labels = checkedLabels(clock, options);
-  const { key, headers, expiresAtMs, notBeforeMs } = labels;
+  const { key, headers, expiresAtMs, notBeforeMs, fixedTimes } = labels;
   if ((key ?? headers ?? expiresAtMs ?? notBeforeMs) === undefined) return undefined;
   // Fast path: V8 takes microseconds to make and read an object that begins with a spread and then gets more fields.
-  if (headers === undefined) return { key, headers: tracing.headers(), expiresAtMs, notBeforeMs };
+  if (headers === undefined) return { key, headers: tracing.headers(), expiresAtMs, notBeforeMs, fixedTimes };
   return Object.assign(labels, { headers: { ...tracing.headers(), ...headers } });
 }

@@ -74,6 +74,7 @@ export const isCompleteness = shaped<Completeness>({
   ...{ isLost: optional(isFlag), losses: optional(listOf(isLoss)) },
   missingKeepers: listOf(isMissingKeeper),
   absentKeepers: listOf(isMissingKeeper),
+  undated: optional(listOf((value) => isNamed(value) && Number.isFinite((value as { events?: unknown }).events))),
   absentSites: optional(listOf((value) => isNamed(value) && isText((value as { type?: unknown }).type))),
   ...{ topic: isText, untilMs: isTime, isComplete: isFlag, writers: isTime, complete: isTime },
   ...{ missing: listOf(isMissingWriter), position: isText, keeper: isText, atMs: isTime },

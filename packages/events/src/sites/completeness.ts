@@ -1,7 +1,7 @@
 /** Answers whether all writers of a topic have delivered their events up to a time. */
 
 import { MeshError, type Share, sleep } from "@meshwork/base";
-import { Incarnations, type Position, positionToText, writerOf } from "@meshwork/log";
+import { Incarnations, Position, positionToText, writerOf } from "@meshwork/log";
 import { SITES_TOPIC } from "@meshwork/protocol";
 import type { EventLoss, MissingKeeper, MissingWriter, Site } from "../api/site-types.js";
 import type { Topics } from "../topics/topics.js";
@@ -9,7 +9,15 @@ import type { CaughtUp } from "./caught-up.js";
 import { hasOwnLosses, positionsOfOthers, storedEventsOf } from "./holdings.js";
 import { askForLosses, type KnownLosses, lossesOf } from "./lost-events.js";
 import type { RosterStore } from "./roster-store.js";
-import { type Asked, type RoutineAnswer, standingOf, type WriterFacts, whyLost, whyMissing } from "./verdict.js";
+import {
+  type Asked,
+  type RoutineAnswer,
+  standingOf,
+  undatedOf,
+  type WriterFacts,
+  whyLost,
+  whyMissing,
+} from "./verdict.js";
 import type { Watermarks } from "./watermarks.js";
 import { type AllowsKeeper, isTemporary, type Witness } from "./witness.js";
 
@@ -155,6 +163,9 @@ async function judge(
   const [keepers, absentKeepers]: [MissingKeeper[], MissingKeeper[]] = [[], []];
   const possibleKeepers = witness.possibleKeepers(topic, allows);
   const absent: Site[] = [];
+  const undated = [];
+  const key = topics.realms.keyOf(topic);
+  const gone = (topics.rights.isKeeper(key) && topics.replicas.ready(key)?.log.gone) || new Position();
   const typesOfWriters = new Set<string>();
   let [writers, complete, judged] = [0, 0, 0];
   let reachedMs = untilMs;
@@ -178,6 +189,7 @@ async function judge(
       const list = caughtUp.has(id) && !silentKeepers.has(site) ? absentKeepers : keepers;
       if (list.length < MAX_MISSING) list.push({ id, name, ...(label !== undefined && { label }), lastContactMs });
     }
+    if (undated.length < MAX_MISSING) undated.push(...undatedOf(facts, gone));
     const standing = standingOf(facts, asked);
     if (view !== undefined && standing === "expected") typesOfWriters.add(view.site.type);
     if (view !== undefined && standing === "absent" && !isAbsent) absent.push(view.site);
@@ -212,6 +224,7 @@ async function judge(
       .filter(({ type }) => typesOfWriters.has(type))
       .slice(0, MAX_MISSING)
       .map(({ id, name, label, type }) => ({ id, name, ...(label !== undefined && { label }), type })),
+    ...(undated.length > 0 && { undated }),
     isComplete: isCertain && complete === writers,
     ...(asked.isRoutine && { completeUntilMs: isCertain ? Math.floor(reachedMs) : 0 }),
     ...(isUnconfirmed && { unconfirmedUntilMs }),

@@ -19,8 +19,10 @@ export async function lastWordsOf(topics: Topics, mesh: string, replicas: readon
   );
   const ends = written
     .filter(({ log }) => log.isEndKnown)
-    .map(({ key, log }) => [nameOf(key), positionToText(writtenBy(log, host.self.id))] as const)
-    .filter(([, end]) => end.length <= MAX_LAST_END_CHARS)
+    .map(
+      ({ key, log, stamps }) => [nameOf(key), positionToText(writtenBy(log, host.self.id)), stamps?.undated] as const,
+    )
+    .filter(([, end, undated = ""]) => end.length + undated.length <= MAX_LAST_END_CHARS)
     .slice(0, MAX_TOPICS);
   const opened = new Set(replicas.filter(({ log }) => log.isEndKnown).map(({ key }) => key));
   const stored = await folders.keys().catch(() => undefined);

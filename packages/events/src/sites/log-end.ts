@@ -11,7 +11,7 @@ import { encodeTopicStatusRequest, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { LOG_END } from "../topics/losses/messages.js";
 import { ownLogEnd } from "../topics/status.js";
 import type { Topics } from "../topics/topics.js";
-import { fieldsIn, isTime, MAX_END_CHARS } from "./records.js";
+import { fieldsIn, isTime, MAX_END_CHARS, undatedIn } from "./records.js";
 
 /**
  * When a keeper asks where a writer's log ends, a writer that runs an earlier version does not report its clock's time.
@@ -26,6 +26,8 @@ export interface LogEnd {
   /** All events that the writer has appended before this time are in `end`. */
   readonly untilMs: number;
   readonly end: Position;
+  /** Like `Watermark.undated`. */
+  readonly undated?: string | undefined;
 }
 
 /**
@@ -43,13 +45,16 @@ export async function askLogEnd(topics: Topics, id: string, topic: string): Prom
   const { clock, network, self } = topics.host;
   const askedMs = Math.floor(clock.wallMs());
   const body = encodeTopicStatusRequest({ topic, logEnd: LOG_END.plain });
-  const { nowMs = askedMs - RUNNING_WRITE_MS, position } =
-    id === self.id
-      ? await ownLogEnd(topics, topics.realms.keyOf(topic))
-      : (fieldsIn(await network.request(id, TOPIC_OPERATIONS.status, body)) ?? {});
+  const {
+    nowMs = askedMs - RUNNING_WRITE_MS,
+    position,
+    undated,
+  } = id === self.id
+    ? await ownLogEnd(topics, topics.realms.keyOf(topic))
+    : (fieldsIn(await network.request(id, TOPIC_OPERATIONS.status, body)) ?? {});
   if (typeof position !== "string" || !isTime(nowMs)) throw new MeshError("MESH_E_PROTOCOL", "not the end of a log");
   const end = endIn(position).onlyWriter(writerOf(id));
   if (positionToText(end).length > MAX_END_CHARS)
     throw new MeshError("MESH_E_PROTOCOL", "the end of a log is too long");
-  return { askedMs, untilMs: Math.min(askedMs, nowMs), end };
+  return { askedMs, untilMs: Math.min(askedMs, nowMs), end, undated: undatedIn(undated) };
 }

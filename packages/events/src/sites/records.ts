@@ -18,6 +18,7 @@ import { isNodeId } from "@meshwork/base";
 import { writerOf } from "@meshwork/log";
 import { isNodeType, isOperationName, isSiteLabel, RECORD_LIMITS, SITE_LIMITS } from "@meshwork/protocol";
 import type { Expectation } from "../api/site-types.js";
+import { MAX_UNDATED_CHARS } from "../time/own-stamps.js";
 import { outagesIn, type StoredOutages } from "./outages.js";
 
 /** What one witness knows of one site. All times are by the clock of the witness. */
@@ -66,6 +67,8 @@ export interface Watermark {
    * this watermark.
    */
   readonly stoppedMs?: number | undefined;
+  /** A position that lists the writer's events whose true time is unknown. */
+  readonly undated?: string | undefined;
 }
 
 export type RosterRecord =
@@ -96,6 +99,8 @@ const MAX_DATE_MS = 8.64e15;
 export const isSiteKey = (text: string): boolean => /^[0-9a-f]{16}$/.test(text);
 export const isTime = (value: unknown): value is number =>
   Number.isSafeInteger(value) && (value as number) >= 0 && (value as number) <= MAX_DATE_MS;
+
+export const undatedIn = (value: unknown): string | undefined => (isText(value, MAX_UNDATED_CHARS) ? value : undefined);
 
 export function keyOf(record: RosterRecord): string {
   switch (record.kind) {
@@ -161,7 +166,12 @@ function recordOf(kind: string | undefined, first: string, second: string, field
         kind,
         site: first,
         topic: second,
-        value: { untilMs, end, stoppedMs: isTime(stoppedMs) ? stoppedMs : undefined },
+        value: {
+          untilMs,
+          end,
+          stoppedMs: isTime(stoppedMs) ? stoppedMs : undefined,
+          undated: undatedIn(fields.undated),
+        },
       };
     }
     default:

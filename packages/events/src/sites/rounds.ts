@@ -15,6 +15,7 @@ import type { Topics } from "../topics/topics.js";
 import type { RosterParts } from "./completeness.js";
 import { isOfPrograms, storedEventsOf } from "./holdings.js";
 import { endIn } from "./log-end.js";
+import { undatedIn } from "./records.js";
 import { OVERHEAD_BYTES } from "./roster.js";
 import { MIN_CHANGE_GAP_MS } from "./witness.js";
 
@@ -54,8 +55,8 @@ function topicsWrittenBy(topics: Topics, id: string): string[] {
 export interface LastWords {
   /** The Unix time at which the site sent this message, by the site's clock. */
   readonly nowMs: number;
-  /** For each topic, a position that lists the events that the site has written. */
-  readonly ends: readonly (readonly [topic: string, end: string])[];
+  /** For each topic, a position that lists the events that the site has written, and `Watermark.undated`. */
+  readonly ends: readonly (readonly [topic: string, end: string, undated?: unknown])[];
   /** Whether `ends` lists all topics in which the site has events. */
   readonly isAll: boolean;
 }
@@ -128,7 +129,7 @@ export class Rounds {
     }
     const expected = this.#topicsOf(id);
     const empty = isAll ? expected.map((topic) => [topic, ""] as const) : [];
-    const texts = new Map([...empty, ...ends]);
+    const texts = new Map([...empty, ...ends.map(([topic, end]) => [topic, end] as const)]);
     const site = writerOf(id);
     const take = (topic: string) => {
       const text = texts.get(topic)!;
@@ -139,7 +140,8 @@ export class Rounds {
         share.account.hold("rosterRecords", OVERHEAD_BYTES + topic.length + text.length);
       const hold = share.account.hold("rosterRecords", memoryOf(end));
       const question = { topic, id, isExpected: true };
-      watermarks.take({ question, askedMs, untilMs: Math.min(askedMs, nowMs), end, isLast: true, hold });
+      const undated = undatedIn(ends.find(([name]) => name === topic)?.[2]);
+      watermarks.take({ question, undated, askedMs, untilMs: Math.min(askedMs, nowMs), end, isLast: true, hold });
     };
     const known = expected.filter((topic) => texts.has(topic));
     for (const topic of known) {

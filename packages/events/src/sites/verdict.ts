@@ -86,6 +86,14 @@ export function standingOf(facts: WriterFacts, { topic, untilMs }: Asked): Stand
   return mayRun && !cannotAnswer ? "checked" : "absent";
 }
 
+/** Counts the writer's events whose true time is unknown, except for those that retention has deleted. */
+export function undatedOf({ view, mark }: WriterFacts, gone: Position): NonNullable<Completeness["undated"]> {
+  const events = mark?.undated && lackingOf(gone, { end: mark.undated });
+  if (!events || view === undefined) return [];
+  const { id, name, label } = view.site;
+  return [{ id, name, ...(label !== undefined && { label }), events }];
+}
+
 /** Returns the reason why one of the writer's losses keeps the topic from being complete, if a loss does. */
 export function whyLost({ view }: WriterFacts, losses: readonly EventLoss[]): MissingWriter | undefined {
   const { state = "accepted", events, writer } = losses[0] ?? {};
@@ -142,7 +150,7 @@ export function whyMissing(
  * Counts how many of the events that the watermark covers are missing from `stored`. Returns undefined if the
  * watermark's `end` is not a valid position.
  */
-function lackingOf(stored: Position, { end }: Watermark): number | undefined {
+function lackingOf(stored: Position, { end }: Pick<Watermark, "end">): number | undefined {
   try {
     return stored.countLacking(endIn(end));
   } catch {

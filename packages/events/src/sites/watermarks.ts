@@ -301,13 +301,13 @@ export class Watermarks {
     for (const [heard, ofTopic] of this.#unsettled) {
       if (ofTopic !== topic) continue;
       const reached = heard.waiting.findLastIndex(({ end }) => stored.contains(end));
-      const { question, askedMs, untilMs, end, isLast } = heard.waiting[Math.max(0, reached)]!;
+      const { question, askedMs, untilMs, end, isLast, undated } = heard.waiting[Math.max(0, reached)]!;
       const site = writerOf(question.id);
       const known = this.markOf(site, topic);
       settled.set(heard, heard.waiting.slice(0, reached + 1));
       if (reached < 0 ? known !== undefined : untilMs < (known?.untilMs ?? 0)) continue;
       const times = reached < 0 ? { untilMs: 0 } : { untilMs, stoppedMs: isLast ? askedMs : undefined };
-      heard.mark = { ...times, end: positionToText(end) };
+      heard.mark = { ...times, end: positionToText(end), undated: undated ?? known?.undated };
       records.push({ kind: "mark", site, topic, value: heard.mark });
     }
     try {

@@ -12,6 +12,7 @@ import type { TableOptions, TableSetOptions } from "../api/types.js";
 import type { EventsHost } from "../host.js";
 import { AS_OPERATOR } from "../programs/operator.js";
 import { follow } from "../state/follow.js";
+import type { OwnStamps } from "../time/own-stamps.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { appendTo, type Topic } from "../topics/topic.js";
@@ -57,6 +58,7 @@ export class OpenTable {
   #isLive = false;
   /** The value of `CatchUp.currentAtMs` that was last passed to the file. */
   #recordedAtMs = 0;
+  #correctedAtMs: number | undefined;
 
   /** The table does not read its cache file until `fileIsFree` has resolved. */
   constructor(topics: Topics, topic: Topic, limits: TableLimits, opening: Opening, fileIsFree?: Promise<void>) {
@@ -70,7 +72,10 @@ export class OpenTable {
     this.#catchUp = new CatchUp({
       ...{ topics, topic: topic.key, signal: this.#stop.signal },
       read: async (timeoutMs, onProgress) => {
+        const stamps = topics.replicas.ready(topic.key)?.stamps;
         await this.#read({ timeoutMs, ...this.#watchingLoss }, onProgress);
+        if (stamps !== undefined && stamps.correctedAtMs !== this.#correctedAtMs)
+          await this.#readAgain(stamps, timeoutMs, onProgress);
         this.#stop.signal.throwIfAborted();
         this.#isComplete = true;
         this.#recordProgress();
@@ -87,6 +92,10 @@ export class OpenTable {
         if (isDue) this.#recordCurrent();
       },
     });
+    const stopWatching = topics.replicas.onTimesCorrected((key) => {
+      if (key === topic.key) this.ready.then(() => this.#catchUp.confirm()).catch(() => {});
+    });
+    this.#stop.signal.addEventListener("abort", stopWatching);
     this.ready = unlessAborted(this.#open(opening, fileIsFree), this.#stop.signal);
   }
 
@@ -166,6 +175,7 @@ export class OpenTable {
       missedAt,
       hasLoss = false,
       currentAtMs = 0,
+      correctedAtMs,
     } = await this.view.file.read((change) => {
       hasChanges = true;
       this.view.restore(change, change.text?.length ?? 0);
@@ -176,6 +186,7 @@ export class OpenTable {
     this.#catchUp.currentAtMs = currentAtMs;
     this.#recordedAtMs = currentAtMs;
     this.#hasLoss = hasLoss;
+    this.#correctedAtMs = correctedAtMs;
     this.#hasStoredValues = wasComplete && hasChanges;
     this.view.check();
     // After the table's cache file, read the local log. The log may have changes that did not reach the cache file
@@ -230,13 +241,23 @@ export class OpenTable {
   }
 
   async #read(
-    query: Pick<ReadQuery, "from" | "timeoutMs" | "onLoss" | "share">,
+    query: Pick<ReadQuery, "after" | "from" | "timeoutMs" | "onLoss" | "share">,
     onProgress?: () => void,
   ): Promise<void> {
     for await (const [last] of this.#topic.read({ ...this.#query, ...query, isLazy: true })) {
       this.#take(last!.withEarlier(), last!, true);
       onProgress?.();
     }
+  }
+
+  /** This node's changes have got other times, so any change that has lost against another one may win now. */
+  async #readAgain(stamps: OwnStamps, timeoutMs: number | undefined, onProgress: () => void): Promise<void> {
+    await stamps.settled();
+    const { correctedAtMs } = stamps;
+    // The second read finds the changes that came before this node's corrected changes in the first read.
+    await this.#read({ after: new Position(), from: "disk" }, onProgress);
+    await this.#read({ after: new Position(), timeoutMs }, onProgress);
+    this.#correctedAtMs = correctedAtMs;
   }
 
   async #follow(): Promise<void> {
@@ -285,7 +306,13 @@ export class OpenTable {
     const { missedAt, isInDoubt, currentAtMs } = this.#catchUp;
     this.#recordedAtMs = currentAtMs;
     const missed = { missedAt, hasLoss: this.#hasLoss || isInDoubt || undefined };
-    this.view.file.setProgress({ position, isComplete: this.#isComplete, ...missed, currentAtMs });
+    this.view.file.setProgress({
+      position,
+      isComplete: this.#isComplete,
+      ...missed,
+      currentAtMs,
+      correctedAtMs: this.#correctedAtMs,
+    });
   }
 
   /**

@@ -46,9 +46,11 @@ interface Progress {
   readonly hasLoss?: boolean | undefined;
   /** The table had all changes that its keepers had at this Unix time. Earlier versions omit this field. */
   readonly currentAtMs?: number | undefined;
+  /** The last correction of this node's events that the table has taken over (`OwnStamps.correctedAtMs`). */
+  readonly correctedAtMs?: number | undefined;
 }
 
-export interface StoredTable {
+export interface StoredTable extends Pick<Progress, "correctedAtMs"> {
   /**
    * How far the table has read its topic. Undefined if the table has read nothing yet, or if a line of the table's file
    * is damaged.
@@ -123,9 +125,9 @@ export class TableFile {
       isDamaged = true;
     }
     this.#isStale = isDamaged || this.#bytes === 0;
-    const { missedAt, hasLoss } = progress ?? {};
+    const { missedAt, hasLoss, correctedAtMs } = progress ?? {};
     const { position, currentAtMs } = (isDamaged ? undefined : progress) ?? {};
-    return { position, wasComplete, missedAt, hasLoss, currentAtMs };
+    return { position, wasComplete, missedAt, hasLoss, currentAtMs, correctedAtMs };
   }
 
   addChange(change: Change): void {

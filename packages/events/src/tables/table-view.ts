@@ -142,7 +142,14 @@ export class TableView {
    * key's newest change. `bytes` is the size of the change's value.
    */
   restore(change: Change, bytes: number): boolean {
-    if (this.hasFailed || this.#latest.apply(change.key, heldChange(change, bytes)) !== "applied") return false;
+    if (this.hasFailed) return false;
+    if (this.#latest.apply(change.key, heldChange(change, bytes)) !== "applied") {
+      const known = this.#latest.lastOf(change.key);
+      if (known === undefined || known.changedAtMs <= change.changedAtMs || known.id !== change.id) return false;
+      // This node has corrected the time of its own change.
+      this.#latest.drop(change.key);
+      return this.restore(change, bytes);
+    }
     const excess = this.#excessOver(this.#limits);
     if (excess !== undefined) this.fail(excess);
     else if (this.#memory?.tryResize(this.#memoryBytes!) === false) this.fail(this.#limits.share!.refusal("stored"));

@@ -12,7 +12,7 @@ import type { KeepLimits } from "../api/types.js";
 import { VirtualBucket } from "./virtual-bucket.js";
 import { VirtualDrive } from "./virtual-drive.js";
 import { LEAF_SILENCE_MS, VirtualLeaf } from "./virtual-leaf.js";
-import { VirtualNode } from "./virtual-node.js";
+import { VirtualNode, type VirtualNodeOptions } from "./virtual-node.js";
 
 /** The wall clocks begin at the first moment of 2026. */
 const EPOCH_MS = 1_767_225_600_000;
@@ -56,6 +56,8 @@ export class VirtualMachine {
   options: MachineOptions;
   /** The machine's wall clock is ahead by this time. */
   clockErrorMs = 0;
+  /** Until the first call of `VirtualMesh.boot`, each process counts as a boot of its own. */
+  boot: VirtualNodeOptions["boot"];
   /** The newest rules that have reached the machine. They outlive its processes. */
   rules: Rules | undefined;
   /** The node that runs on this machine now, or that ran on it last. */
@@ -108,6 +110,7 @@ export class VirtualMesh {
   provesTypes = false;
   readonly #firstId: number;
   #serial = 0;
+  #boots = 0;
   readonly #revoked: string[] = [];
   #splitOff: readonly string[] = [];
   /** The names of the leaves whose NAT has lost its port mapping, and currently drops all their packets. */
@@ -128,9 +131,11 @@ export class VirtualMesh {
     this.#firstId = neighbour === undefined ? 0 : neighbour.#firstId + NEIGHBOUR_IDS;
     this.root = testId(this.#firstId);
     this.random = new Random(seed, "mesh");
-    const wallMs = () => Math.floor(EPOCH_MS + this.clock.nowMs());
-    this.bucket = new VirtualBucket(this.clock, new Random(seed, "bucket"), wallMs, neighbour?.bucket.objects);
+    this.bucket = new VirtualBucket(this.clock, new Random(seed, "bucket"), this.trueMs, neighbour?.bucket.objects);
   }
+
+  /** Returns the true Unix time at a moment of virtual time. */
+  readonly trueMs = (atMs = this.clock.nowMs()): number => Math.floor(EPOCH_MS + atMs);
 
   /** Runs a test, and lets virtual time pass for as long as the test waits. Rejects if a process has thrown. */
   static async test(body: (mesh: VirtualMesh) => Promise<void>, seed = 1): Promise<void> {
@@ -155,6 +160,14 @@ export class VirtualMesh {
     return machine;
   }
 
+  /** Cuts the machine's power, and boots it again without starting a node. Its next processes share that boot. */
+  boot(name: string): void {
+    const machine = this.machine(name);
+    const atMs = this.clock.nowMs();
+    machine.node?.crash({ losesPower: true });
+    machine.boot = { bootId: `boot ${++this.#boots}`, uptimeMs: () => this.clock.nowMs() - atMs };
+  }
+
   /** Starts a node. A machine that has run before keeps its disk, and keeps its options unless new ones are given. */
   start(name: string, options?: MachineOptions): VirtualNode {
     const machine = this.machine(name, options);
@@ -173,6 +186,7 @@ export class VirtualMesh {
       random: this.random.fork(),
       keep: new Map(Array.isArray(keep) ? keep.map((topic) => [topic, {}]) : Object.entries(keep)),
       wallMs: () => Math.floor(EPOCH_MS + this.clock.nowMs() + machine.clockErrorMs),
+      boot: machine.boot,
       rules: () => machine.rules,
       admission: this.isClosed ? machine.admission : undefined,
       credential: this.provesTypes ? machine.pass : undefined,

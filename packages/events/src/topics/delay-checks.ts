@@ -9,6 +9,7 @@ import { MeshError, setNewest } from "@meshwork/base";
 import { type Batch, labelledEventsOf } from "@meshwork/log";
 import { decodeEvent } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
+import { isPlausible } from "../time/mesh-clock.js";
 import type { TopicRules } from "./access/topic-rules.js";
 import type { Keepers } from "./keepers.js";
 import { DAY_MS } from "./storage/retention.js";
@@ -19,6 +20,8 @@ interface DelayChecksOptions {
   readonly host: EventsHost;
   readonly rules: TopicRules;
   readonly keepers: Keepers;
+  /** Whether a group may get a new event of the topic before this node can correct the event's times. */
+  readonly isReadAtOnce: (key: string) => boolean;
 }
 
 export class DelayChecks {
@@ -33,6 +36,10 @@ export class DelayChecks {
   /** Throws if an event that is due at `notBeforeMs` must not be appended to the topic. */
   check(key: string, notBeforeMs: number | undefined): void {
     if (notBeforeMs === undefined) return;
+    if (!isPlausible(notBeforeMs) && this.#options.isReadAtOnce(key))
+      throw new MeshError("MESH_E_BAD_OPTION", "delayMs needs the time of day, and this machine's clock is not set", {
+        hint: "set the clock, or pass notBefore",
+      });
     const days = this.exceededDays(key, notBeforeMs);
     if (days !== undefined) {
       const why = `the rule for ${key} deletes events after ${days} days, and this event would not be due by then`;

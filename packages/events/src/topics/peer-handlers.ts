@@ -5,7 +5,7 @@
  * `Events` owns the handlers. The node (`EventsHost`) is responsible for ending the streams that the handlers serve.
  */
 
-import { every, MeshError, NotOffered, type Share } from "@meshwork/base";
+import { every, MeshError, NotOffered, type Share, sleep } from "@meshwork/base";
 import { type Batch, encodePosition, memoryOf, Position, writerOf } from "@meshwork/log";
 import {
   decodeEvent,
@@ -19,6 +19,7 @@ import {
   decodeTopicStatusRequest,
   EVENT_LIMITS,
   encodeEvent,
+  FIXED_TIMES,
   isLabelled,
   isLocalTopic,
   labelsForHeaders,
@@ -39,6 +40,8 @@ import type { Topics } from "./topics.js";
 
 /** A guest's read ends at most this long after its link has stopped offering the topic. */
 const CHECK_OFFER_MS = 1_000;
+/** Gossip lists a keeper that has connected within a few seconds. */
+const LISTING = { stepMs: 100, steps: 30 } as const;
 const EMPTY_POSITION_BYTES = encodePosition(new Position()).length;
 const EMPTY_DIGEST = digestOf(new Position());
 
@@ -174,6 +177,9 @@ export class TopicPeerHandlers {
       const hasEvents = isKeeper && after.length > EMPTY_POSITION_BYTES;
       if (hasEvents && replicas.ready(key) === undefined && keepers.of(key).some(({ id }) => id === from.id))
         await replicas.openCopy(key, share);
+      if (isKeeper && replica.stamps?.mayCorrect) await this.#untilListed(from, signal);
+      const settling = replica.stamps?.settled(from.id);
+      if (settling !== undefined) await settling;
       const stopCheckingOffer = from.guest && this.#checkOffer(from, name, channel);
       // A keeper that is low on disk space receives no new events, so end its live reads to make the readers switch
       // keepers.
@@ -184,6 +190,7 @@ export class TopicPeerHandlers {
       await share.turn();
       const tracker = replica.activity?.track({ id: from.id, name: from.name, client, isLive: live });
       const stopWatching = rights.watch(key, from, "readers", (refusal) => channel.reset(refusal));
+      const endSending = replica.stamps?.beginSending();
       try {
         // Check the right again, because a new rule may have arrived while the read was waiting for CPU time.
         rights.check(key, from, "readers");
@@ -195,10 +202,18 @@ export class TopicPeerHandlers {
       } finally {
         stopWatching();
         stopCheckingOffer?.();
+        endSending?.();
         stopRedirecting();
         tracker?.onEnd();
       }
     });
+  }
+
+  /** A keeper can pull before this node has heard of it, and this node compares its clock only with listed keepers. */
+  async #untilListed({ id }: Peer, signal: AbortSignal): Promise<void> {
+    const { members, clock } = this.#topics.host;
+    for (let left = LISTING.steps; left > 0 && members.byId(id) === undefined && !signal.aborted; left--)
+      await sleep(clock, LISTING.stepMs, signal);
   }
 
   /**
@@ -327,7 +342,8 @@ export class TopicPeerHandlers {
    */
   #labelled(key: string, given: Uint8Array, from: Peer): Uint8Array {
     const { body, key: name, headers, expiresAtMs, notBeforeMs, changedAtMs } = decodeEvent(given);
-    const event = { body, key: name, headers, expiresAtMs, notBeforeMs, changedAtMs };
+    const fixedTimes = (expiresAtMs ?? notBeforeMs ?? changedAtMs) === undefined ? undefined : FIXED_TIMES.all;
+    const event = { body, key: name, headers, expiresAtMs, notBeforeMs, changedAtMs, fixedTimes };
     this.#topics.delays.check(key, notBeforeMs);
     if (!this.#topics.realms.isClosed(realmOf(key)) || this.#isOperator(key, from))
       return isLabelled(given) ? encodeEvent({ ...event, ...labelsForHeaders(headers) }) : new Uint8Array(given);

@@ -152,7 +152,8 @@ export async function ownLogEnd(
   { host, replicas, losses }: Topics,
   key: string,
   asked: number = LOG_END.plain,
-): Promise<{ nowMs: number; position: string }> {
+): Promise<{ nowMs: number; position: string; undated?: string | undefined }> {
+  await (await replicas.existing(key))?.stamps?.settled();
   const nowMs = Math.floor(host.clock.wallMs());
   const replica = await replicas.existing(key);
   const reportFor = (log?: Log) => asked === LOG_END.withReport && reportOf(log, writerOf(host.self.id));
@@ -171,7 +172,7 @@ export async function ownLogEnd(
     await log.sync();
     replicator.sendNow();
   }
-  return { nowMs, position, ...reportFor(log) };
+  return { nowMs, position, undated: replica.stamps?.undated, ...reportFor(log) };
 }
 
 /** Returns the events that a node has appended to its log, including those that it has deleted or lost since. */

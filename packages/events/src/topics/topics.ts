@@ -15,6 +15,7 @@ import type { KeepLimits } from "../api/types.js";
 import { hasArchived } from "../archive/state-file.js";
 import type { EventsHost } from "../host.js";
 import { Clocks } from "../time/clocks.js";
+import { machineBaseOf } from "../time/own-stamps.js";
 import type { RetentionClock } from "../time/retention-clock.js";
 import { meshOf, nameOf, realmOf } from "../topic-keys.js";
 import { LinkedTopics } from "./access/linked-topics.js";
@@ -203,6 +204,9 @@ export class Topics {
       hasManyTopics: () => replicas.size > FEW_TOPICS,
       onShort: (space) => void reserve.makeRoom(space),
       receiverOf: (key, keeper) => receivers.forKeeper(key, keeper),
+      startBaseMs: machineBaseOf(host.time),
+      comparing: (keeper) => this.clocks.comparedWith(keeper),
+      onCorrected: (key) => replicas.timesCorrected(key),
       onOwnEventsRestored: (key) => replicas.ownEventsRestored(key),
       onPush: (key, keeper, batches) => this.delays.onSend(key, keeper, batches),
     };
@@ -215,7 +219,7 @@ export class Topics {
     this.#parts = {
       self: host.self.id,
       folders,
-      appends: new Appends(replicas, linked, reserve, this.#unopened),
+      appends: new Appends(replicas, linked, reserve, this.#unopened, host.time),
       readings,
       replicas,
       kept,
@@ -238,7 +242,9 @@ export class Topics {
     this.unfinished = new UnfinishedWork(host.clock, replicas);
     this.losses = new Losses({ host, realms, rights, keepers, folders, replicas });
     this.family = family;
-    this.delays = new DelayChecks({ host, rules, keepers });
+    const isReadAtOnce = (key: string) =>
+      kept.has(key) || (keepers.of(key).length > 0 && context.comparing() === undefined);
+    this.delays = new DelayChecks({ host, rules, keepers, isReadAtOnce });
     this.programs = new ProgramEvents({ kept, rules, rights, readings });
     this.intake = new CompanionIntake({
       host,
@@ -457,6 +463,7 @@ export class Topics {
     const { opened } = this.replicas;
     return {
       topicLogs: opened.length,
+      topicStampRuns: opened.reduce((sum, { stamps }) => sum + (stamps?.size ?? 0), 0),
       topicUnopened: this.#unopened.keys.size,
       topicLocalNames: this.local.size,
       topicFutureKeys: this.#futureKeys.size,

@@ -5,6 +5,7 @@ import { MAX_EVENT_BYTES, Position, positionFromText } from "@meshwork/log";
 import {
   EVENT_LIMITS,
   type EventLabels,
+  FIXED_TIMES,
   isGroupName,
   isKey,
   isKeyFilter,
@@ -58,7 +59,8 @@ export function checkedLabels(
   const notBeforeMs = checkedDueTime(clock, options);
   if (expiresAtMs !== undefined && expiresAtMs <= (notBeforeMs ?? 0))
     throw badOption("expiresMs", expiresMs, "longer than the delay, because it also counts from the append");
-  const labels = { key, headers, expiresAtMs, notBeforeMs };
+  const fixedTimes = options.notBefore === undefined ? undefined : FIXED_TIMES.due;
+  const labels = { key, headers, expiresAtMs, notBeforeMs, fixedTimes };
   return authorship === undefined ? labels : Object.assign(labels, authorship);
 }
 
@@ -78,11 +80,7 @@ export function checkedDueTime(
   const nowMs = clock.wallMs();
   if (!(Number.isFinite(delayMs) && nowMs + delayMs <= MAX_TIME_MS))
     throw badOption("delayMs", delayMs, "a number of milliseconds that ends before the year 10000");
-  if (delayMs <= 0) return undefined;
-  if (isPlausible(nowMs)) return Math.ceil(nowMs + delayMs);
-  throw new MeshError("MESH_E_BAD_OPTION", "delayMs needs the time of day, and this machine's clock is not set", {
-    hint: "set the clock, or pass notBefore",
-  });
+  return delayMs <= 0 ? undefined : Math.ceil(nowMs + delayMs);
 }
 
 export function checkKey(key: unknown): asserts key is string {

@@ -4,6 +4,8 @@ import { decodeEvent, isLabelled, MARKER_BYTES, MAX_TIME_MS } from "./labelled-e
 import { Reader, TAG, writePadded } from "./quick-event.js";
 
 const WIRE_TYPE_MASK = 7;
+/** A change with a larger lead has overridden a time that did not come from the same clock, and that may stay. */
+const OWN_LEAD_MS = 60_000;
 
 /**
  * Changes the event in place. The ends of its lifetime and of its delay move by `byMs`, and `moveChange` returns the new
@@ -30,10 +32,10 @@ export function moveTimes(event: Uint8Array, byMs: number, moveChange: (changedA
 
 /**
  * Returns the true time of a change that was written when the wrong clock showed `clockMs`. A change is ahead of that
- * clock if it had to override an earlier change. Such a lead must not carry it into the future, and a clock that was
- * behind must not make it lose against that earlier change. Changes keep their order, or get equal times.
+ * clock if it had to override an earlier change. Such a lead must not carry it into the future, and the correction
+ * must not make it lose against that earlier change.
  */
 export function movedChangeTime(changedAtMs: number, clockMs: number, byMs: number): number {
   const movedMs = Math.min(changedAtMs, clockMs) + byMs;
-  return byMs < 0 ? movedMs : Math.max(changedAtMs, movedMs);
+  return byMs < 0 && changedAtMs <= clockMs + OWN_LEAD_MS ? movedMs : Math.max(changedAtMs, movedMs);
 }

@@ -6,6 +6,8 @@
  */
 import type { Appended, PackedEvents } from "@meshwork/log";
 import type { Appending } from "@meshwork/replicator";
+import type { MeshClock } from "../../time/mesh-clock.js";
+import { followSteps } from "../../time/waiting-events.js";
 import type { LinkedTopics } from "../access/linked-topics.js";
 import type { DiskReserve } from "./disk-reserve.js";
 import type { Replica } from "./replica.js";
@@ -17,12 +19,20 @@ export class Appends {
   readonly #linked: LinkedTopics;
   readonly #reserve: DiskReserve;
   readonly #unopened: UnopenedTopics;
+  readonly #time: MeshClock;
   /** Counts, for each topic, the appends that wait for the topic's log to open or for disk space. */
   readonly #waiting = new Map<string, number>();
   /** The latest attempt to free disk space (`DiskReserve.makeRoom`) that an append has had to wait for. */
   #room: Promise<void> | undefined;
 
-  constructor(replicas: Replicas, linked: LinkedTopics, reserve: DiskReserve, unopened: UnopenedTopics) {
+  constructor(
+    replicas: Replicas,
+    linked: LinkedTopics,
+    reserve: DiskReserve,
+    unopened: UnopenedTopics,
+    time: MeshClock,
+  ) {
+    this.#time = time;
     this.#unopened = unopened;
     this.#reserve = reserve;
     this.#replicas = replicas;
@@ -36,9 +46,11 @@ export class Appends {
     const waitsForRoom = isMakingRoom && replica.space.isNearFloor;
     if (replica !== undefined && !waitsForRoom) return void replica.replicator.appender.add(events, how, done);
     this.#count(key, 1);
+    const endWaiting = followSteps(this.#time, events);
     this.#open(key).then(
       ({ replicator }) => {
         this.#count(key, -1);
+        endWaiting();
         replicator.appender.add(events, how, done);
       },
       (error) => {

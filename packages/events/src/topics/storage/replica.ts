@@ -7,7 +7,7 @@
 import { join } from "node:path";
 import type { MeshError } from "@meshwork/base";
 import { type Batch, INCARNATION_BYTES, type IndexCache, type Log, Position, writerOf } from "@meshwork/log";
-import { type KeeperTrouble, parseTopicKey } from "@meshwork/protocol";
+import { classifyName, type KeeperTrouble, parseTopicKey } from "@meshwork/protocol";
 import {
   type Keeper,
   type PartialBatches,
@@ -20,7 +20,9 @@ import type { KeepLimits } from "../../api/types.js";
 import type { Archive } from "../../archive/archive.js";
 import type { EventsHost, KeeperRef } from "../../host.js";
 import { whileRepeated } from "../../notices.js";
+import { OwnStamps, type StampsOptions } from "../../time/own-stamps.js";
 import type { RetentionClock } from "../../time/retention-clock.js";
+import { followSteps } from "../../time/waiting-events.js";
 import { meshOf, nameOf, tenantOf } from "../../topic-keys.js";
 import { REFUSED_MS } from "../access/linked-topics.js";
 import type { TopicRealms } from "../access/realms.js";
@@ -34,7 +36,7 @@ import type { KeptSet } from "../kept-set.js";
 import { newEvents, type ReadEvent } from "../reading/read-event.js";
 import { changeTimesOf } from "./change-times.js";
 import type { DeletedRequest } from "./deleted-requests.js";
-import { diskOf, lacksInodes } from "./disk-space.js";
+import { checkFloor, diskOf, lacksInodes } from "./disk-space.js";
 import { dropConfirmed } from "./drop-confirmed.js";
 import { fileBytesFor, ownBytesOn } from "./file-sizes.js";
 import { openArchive } from "./open-archive.js";
@@ -45,7 +47,7 @@ import { TopicGuard } from "./topic-guard.js";
 import { TopicSpace } from "./topic-space.js";
 
 /** All replicas of a node share this context. */
-export interface ReplicaContext {
+export interface ReplicaContext extends Pick<StampsOptions, "startBaseMs" | "comparing"> {
   readonly host: EventsHost;
   readonly kept: KeptSet;
   readonly realms: TopicRealms;
@@ -73,6 +75,7 @@ export interface ReplicaContext {
   /** Called when a topic finds that its disk is low on space. */
   readonly onShort: (space: TopicSpace) => void;
   readonly onOwnEventsRestored: (key: string) => void;
+  readonly onCorrected: (key: string) => void;
   readonly onPush: (key: string, keeper: string, batches: readonly Batch[]) => void;
 }
 
@@ -104,6 +107,8 @@ export class Replica {
   /** The topic's archive. Undefined unless this node keeps the topic with `archive`. */
   readonly archive: Archive | undefined;
   readonly space: TopicSpace;
+  /** Undefined for the mesh's own records, whose bodies hold times too. */
+  readonly stamps: OwnStamps | undefined;
   readonly #context: ReplicaContext;
   readonly #guard: TopicGuard;
   readonly #retention: Retention | undefined;
@@ -146,6 +151,7 @@ export class Replica {
         ...{ id, sign, verify, guard },
         clock: host.clock,
         now: host.clock.wallMs,
+        stamp: (incarnation, first) => replica?.stamps?.stamp(incarnation, first) ?? host.clock.wallMs(),
         randomIncarnation: () => Buffer.from(host.random.bytes(INCARNATION_BYTES)).toString("hex"),
         keeps: wanted !== undefined && (hasDays || guard.lacksArchive) ? "within limits" : wanted,
         maxFileBytes: fileBytes,
@@ -209,6 +215,7 @@ export class Replica {
         onDeletedForRoom,
         onDelayed: (dueMs) => this.#reportDelay(dueMs),
       });
+    this.stamps = this.#createStamps();
     this.replicator = this.#createReplicator();
     this.ruleDays = new RuleDays({
       ...{ host, rules, key, replicator: this.replicator },
@@ -337,6 +344,23 @@ export class Replica {
     });
   }
 
+  #createStamps(): OwnStamps | undefined {
+    const { key, log } = this;
+    const { host, folders, startBaseMs, comparing, onCorrected } = this.#context;
+    if (["progress", "roster"].includes(classifyName(key).kind)) return undefined;
+    const stamps = new OwnStamps({
+      time: host.time,
+      writer: writerOf(host.self.id),
+      folder: folders.of(key),
+      checkRoom: (bytes) => checkFloor(diskOf(host, key), bytes),
+      onCorrected: () => onCorrected(key),
+      ...{ log, startBaseMs, comparing },
+    });
+    // An archive may upload events at any time.
+    if (this.limits?.archive) stamps.beginSending();
+    return stamps;
+  }
+
   #createReplicator(): Replicator {
     const { key, log, isRemote } = this;
     const { host, keepers, receiverOf } = this.#context;
@@ -377,6 +401,8 @@ export class Replica {
       },
       onCopied: () => host.report({ kind: "copied-machine", topic: key, writer: self.id }),
       onUnclear: (writer) => host.report({ kind: "unclear-position", topic: key, writer }),
+      stamps: this.stamps,
+      onWaiting: (events) => followSteps(host.time, events),
       onPush: isRemote ? undefined : (keeper, batches) => this.#context.onPush(key, keeper, batches),
     });
   }
@@ -548,6 +574,7 @@ export class Replica {
   async close(reason?: MeshError): Promise<void> {
     this.#isClosed = true;
     this.#leaveFamily();
+    this.stamps?.close();
     this.log.following.stopWaiting();
     this.replicator.stop(reason);
     if (reason !== undefined) this.server.end(reason);

@@ -48,6 +48,7 @@ export class Replicas {
   /** The topics in which this node has recovered its own events from other nodes. */
   readonly #restored = new Set<string>();
   readonly #restoreListeners = new Set<{ readonly key: string; readonly listener: () => void }>();
+  readonly #correctionListeners = new Set<(key: string) => void>();
   #isClosed = false;
 
   constructor(options: ReplicasOptions) {
@@ -226,6 +227,16 @@ export class Replicas {
     this.#restoreListeners.add(entry);
     if (this.#restored.has(key)) listener();
     return () => this.#restoreListeners.delete(entry);
+  }
+
+  timesCorrected(key: string): void {
+    for (const listener of [...this.#correctionListeners]) listener(key);
+  }
+
+  /** Calls the listener when this node has changed the times of its events in a topic. The result removes it. */
+  onTimesCorrected(listener: (key: string) => void): () => void {
+    this.#correctionListeners.add(listener);
+    return () => this.#correctionListeners.delete(listener);
   }
 
   #get(key: string): Promise<Replica> {
