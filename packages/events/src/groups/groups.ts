@@ -18,6 +18,7 @@ import {
 } from "@meshwork/protocol";
 import { type Channel, refusalIn } from "@meshwork/replicator";
 import type { WorkEvent } from "../api/types.js";
+import { CallTime } from "../time/call-time.js";
 import { tenantOf } from "../topic-keys.js";
 import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
@@ -169,11 +170,12 @@ export class Groups {
     // With `fromNow`, a new group normally begins with the events appended after the worker has reached the leader. But
     // the promise `joined` also resolves after a timeout, before the worker has reached a leader. The program may then
     // append events, which the group must not skip. So once `joined` has resolved, each further attempt to join asks
-    // for the events since `calledAtMs`.
-    const calledAtMs = clock.wallMs();
-    let { fromMs } = join;
+    // for the events since the call.
+    const call = new CallTime(clock);
+    let isSettled = false;
+    const fromMs = () => join.fromMs ?? (join.fromNow && isSettled ? call.wallMs : undefined);
     const resolve = (hasJoined: boolean) => {
-      if (join.fromNow) fromMs ??= calledAtMs;
+      isSettled = true;
       settle(hasJoined);
     };
     const name = newWorkerName(host);
@@ -191,7 +193,7 @@ export class Groups {
     const worker = new GroupWorker({
       clock,
       soon: clock.soon,
-      join: () => ({ ...join, fromMs, topic: topic.name, member: name, prefetchBytes }),
+      join: () => ({ ...join, fromMs: fromMs(), topic: topic.name, member: name, prefetchBytes }),
       backoff: join.backoff,
       share,
       finished,

@@ -9,6 +9,7 @@ import { othersReadIncrements } from "../state/increments.js";
 import type { RecordPart, WorkerRef } from "../state/record-format.js";
 import { RecordStore } from "../state/record-store.js";
 import { type GroupRecord, GroupRecords, recordKey } from "../state/records.js";
+import { CallTime } from "../time/call-time.js";
 import type { Skim } from "../topics/reading/event-cursor.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
@@ -63,8 +64,8 @@ export interface TopicSourceOptions {
 export class TopicSource implements GroupSource {
   readonly #options: TopicSourceOptions;
   readonly #store: RecordStore;
-  /** The Unix time at which the group's first worker reached this keeper. */
-  readonly #askedAtMs: number;
+  /** The moment at which the group's first worker reached this keeper. */
+  readonly #asked: CallTime;
   #hasOpenedLetters = false;
   /** The node of a worker that the stored record lists. If all workers leave, the record still names that node. */
   #workerNode: string | undefined;
@@ -73,7 +74,7 @@ export class TopicSource implements GroupSource {
     const { topics, key, group } = options;
     const records = topics.at(groupsTopicOf(key));
     this.#options = options;
-    this.#askedAtMs = topics.host.clock.wallMs();
+    this.#asked = new CallTime(topics.host.clock);
     this.#store = new RecordStore({
       records,
       topic: topics.at(key),
@@ -130,14 +131,14 @@ export class TopicSource implements GroupSource {
     // If this leader took long to get ready, start the group at the time when its first worker asked to join, instead
     // of at the current end of the topic. Meanwhile, the worker's program may have stopped waiting for the group, and
     // appended events that the group must not skip.
-    const isPrompt = topics.host.clock.wallMs() - this.#askedAtMs <= PROMPT_MS;
+    const isPrompt = this.#asked.agoMs <= PROMPT_MS;
     const isNow = fromMs === undefined && isPrompt;
     // A group that starts now normally skips exactly the events that this keeper has stored. If the topic is archived,
     // the group must skip the archived events too, and a new keeper may not have learned of them yet. `log.leftOut`
     // below waits until it has.
     if (isNow && !topics.kept.limitsOf(key)?.archive) return this.stored();
     const { replica, release } = await topics.replicas.borrow(key);
-    const beginning = isNow ? { last: 0 } : { sinceMs: fromMs ?? this.#askedAtMs };
+    const beginning = isNow ? { last: 0 } : { sinceMs: fromMs ?? this.#asked.wallMs };
     return replica.log.leftOut({ ...beginning, share, signal, isPatient: true }).finally(release);
   }
 

@@ -18,6 +18,7 @@ import { checkGroupOf } from "../groups/groups.js";
 import { Cursor } from "../state/cursor.js";
 import { backOff } from "../state/follow.js";
 import type { RecordStore } from "../state/record-store.js";
+import { CallTime } from "../time/call-time.js";
 import type { BatchIterator } from "../topics/reading/batch-iterator.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
@@ -52,8 +53,8 @@ interface NamedRead {
    */
   readonly end: AbortController;
   readonly gate: ReaderGate;
-  /** The Unix time at which the program called `read`. */
-  readonly calledAtMs: number;
+  /** The moment at which the program called `read`. */
+  readonly call: CallTime;
 }
 
 interface Opened {
@@ -72,7 +73,7 @@ export function readNamed(
   const end = new AbortController();
   const gate = new ReaderGate(`${topic.key} ${reader}`, options.live ?? true);
   end.signal.addEventListener("abort", () => gate.stop());
-  const read = { topics, topic, reader, end, gate, calledAtMs: topics.host.clock.wallMs() };
+  const read = { topics, topic, reader, end, gate, call: new CallTime(topics.host.clock) };
   const events: BatchIterator<ReadEvent> = topics.readings.deliver(
     batchesOf(read, options, () => events.untaken),
     { signal: options.signal },
@@ -182,11 +183,11 @@ async function openCursor(read: NamedRead): Promise<Opened> {
 }
 
 /** Resolves with the topic's position at the time of the call to `read`. A new reader with `last: 0` starts there. */
-async function endAtCall({ topics, topic, calledAtMs }: NamedRead, query: ReadQuery): Promise<Position> {
+async function endAtCall({ topic, call }: NamedRead, query: ReadQuery): Promise<Position> {
   let end = new Position();
   for await (const events of topic.read({ ...query, last: 1 })) end = events.at(-1)!.reached;
-  if (topics.host.clock.wallMs() - calledAtMs <= PROMPT_MS) return end;
-  for await (const events of topic.read({ ...query, sinceMs: calledAtMs }))
+  if (call.agoMs <= PROMPT_MS) return end;
+  for await (const events of topic.read({ ...query, sinceMs: call.wallMs }))
     for (const event of events) event.removeFrom(end);
   return end;
 }

@@ -11,7 +11,7 @@ const body = Buffer.from("tea");
 test("the names of events that come back after a restored backup are known again", async () => {
   let [onRestored, events] = [() => {}, [] as Uint8Array[]];
   const shares = new Shares();
-  const repeats = new Repeats({ shares, clock: { wallMs: () => 0 }, report: expect.fail });
+  const repeats = new Repeats({ shares, clock: { nowMs: () => 0, wallMs: () => 0 }, report: expect.fail });
   const topic = {
     key: "m/sales",
     mayRegainOwnEvents: async () => false,
@@ -35,7 +35,7 @@ test("the names of events that come back after a restored backup are known again
 test("all waiting requests know the names of events that come back during the search", async () => {
   let [onRestored, events] = [() => {}, [] as Uint8Array[]];
   const shares = new Shares();
-  const repeats = new Repeats({ shares, clock: { wallMs: () => 0 }, report: expect.fail });
+  const repeats = new Repeats({ shares, clock: { nowMs: () => 0, wallMs: () => 0 }, report: expect.fail });
   const topic = {
     key: "m/sales",
     onOwnEventsRestored: (listener: () => void) => {
@@ -60,7 +60,11 @@ test("all waiting requests know the names of events that come back during the se
 test("a node is unsure of idempotency keys until its absent event is a week old", async () => {
   const [shares, warnings, dayMs] = [new Shares(), [] as string[], 86_400_000];
   let nowMs = 7 * dayMs;
-  const repeats = new Repeats({ shares, clock: { wallMs: () => nowMs }, report: ({ kind }) => warnings.push(kind) });
+  const repeats = new Repeats({
+    shares,
+    clock: { nowMs: () => nowMs, wallMs: () => nowMs },
+    report: ({ kind }) => warnings.push(kind),
+  });
   const topic = {
     key: "m/sales",
     mayRegainOwnEvents: async () => false,
@@ -80,7 +84,7 @@ test("a node is unsure of idempotency keys until its absent event is a week old"
 
 test("one client's names do not push out those of another, in the same topic or by using many topics", async () => {
   const shares = new Shares();
-  const repeats = new Repeats({ shares, clock: { wallMs: () => 0 }, report: expect.fail });
+  const repeats = new Repeats({ shares, clock: { nowMs: () => 0, wallMs: () => 0 }, report: expect.fail });
   const topic = (key: string) => ({
     key,
     mayRegainOwnEvents: async () => false,

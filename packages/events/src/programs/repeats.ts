@@ -96,7 +96,7 @@ interface KnownTopic {
   requests: Promise<TopicRequests> | undefined;
   /** True if the topic's log may contain idempotency keys that have not been loaded into `requests`. */
   isStale: boolean;
-  /** Until this Unix time, a request may repeat an earlier one whose events the search of the log has not found. */
+  /** Until this monotonic time, a request may repeat an earlier one whose events the search of the log has not found. */
   unsureUntilMs: number;
   readonly stopWatching: () => void;
   /** The clients that have recently used the topic. The topic is forgotten when this set is empty. */
@@ -104,7 +104,7 @@ interface KnownTopic {
 }
 
 interface RepeatsOptions extends Pick<EventsHost, "shares" | "report"> {
-  readonly clock: Pick<HostClock, "wallMs">;
+  readonly clock: Pick<HostClock, "nowMs" | "wallMs">;
   readonly removals?: Pick<Removals, "refusalOf" | "addUser">;
 }
 
@@ -152,7 +152,7 @@ export class Repeats {
     const own = this.#requestsOf(all, client);
     const request = own.get(name) ?? newRequest();
     own.set(name, request);
-    const isUnsure = this.#options.clock.wallMs() < (this.#known.get(topic.key)?.unsureUntilMs ?? 0);
+    const isUnsure = this.#options.clock.nowMs() < (this.#known.get(topic.key)?.unsureUntilMs ?? 0);
     if (request.calls++ > 0) onBusy?.();
     const done = request.running.then(() => {
       // The flag stays set, because the program may lose this answer and repeat the request.
@@ -296,9 +296,9 @@ export class Repeats {
     const absent = await topic.lastAbsentOwnEvent(OWN_EVENTS);
     if (absent === 0) return 0;
     // The absent event is not newer than the event that follows it.
-    const untilMs = (afterGaps.get(absent + 1) ?? clock.wallMs()) + WARN_MS;
-    if (untilMs > clock.wallMs()) report({ kind: "keys-lost", topic: topic.key });
-    return untilMs;
+    const leftMs = WARN_MS - Math.max(0, clock.wallMs() - (afterGaps.get(absent + 1) ?? Number.POSITIVE_INFINITY));
+    if (leftMs > 0) report({ kind: "keys-lost", topic: topic.key });
+    return clock.nowMs() + leftMs;
   }
 
   #restore(known: TopicRequests, deleted: readonly DeletedRequest[]): void {

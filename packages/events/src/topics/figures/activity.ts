@@ -12,6 +12,7 @@ import { type Folder, type Log, type Position, SmallFile } from "@meshwork/log";
 import { type CountAt, type TopicActivity as Figures, readerName, type TopicReaderFigures } from "@meshwork/protocol";
 import type { ReaderHooks } from "@meshwork/replicator";
 import type { HostClock } from "../../host.js";
+import { isPlausible } from "../../time/mesh-clock.js";
 import { Growth, KEPT_MS } from "./growth.js";
 
 const fileIn = (folder: Folder) => new SmallFile(folder, "activity", "activity");
@@ -107,12 +108,14 @@ export class TopicActivity {
   readonly #sessions = new LazyMap<Reader, Session[]>();
   #hasChanged = false;
   #storedAtMs: number;
+  /** No time in these figures is later than this Unix time. */
+  #latestMs = Number.POSITIVE_INFINITY;
 
   constructor(log: Log, folder: Folder, clock: HostClock) {
     this.#log = log;
     this.#folder = folder;
     this.#clock = clock;
-    this.#storedAtMs = clock.wallMs();
+    this.#storedAtMs = clock.nowMs();
     const { events, writers, readers } = read(folder);
     this.#events = new Growth(events);
     this.#writers = new Map(writers);
@@ -163,7 +166,7 @@ export class TopicActivity {
     const reader = known ?? { id, name, client, taken: new Growth(), leftAtMs: undefined, isConstant: false };
     Object.assign(reader, { name: name ?? reader.name, leftAtMs: undefined });
     setNewest(this.#readers, id, reader, MAX_READERS);
-    const session = { ...how, reader, sinceMs: this.#clock.wallMs(), file: "", timeMs: 0 };
+    const session = { ...how, reader, sinceMs: this.#clock.nowMs(), file: "", timeMs: 0 };
     const sessions = this.#sessions.get(reader) ?? [];
     sessions.push(session);
     this.#sessions.set(reader, sessions);
@@ -249,11 +252,26 @@ export class TopicActivity {
   #sampleReader({ reader, behind, isLive, sinceMs }: Session): void {
     const nowMs = this.#clock.wallMs();
     reader.taken.add(nowMs, Math.max(0, this.#log.seen.distinctCount - behind()));
-    reader.isConstant ||= isLive && nowMs - sinceMs >= CONSTANT_MS;
+    reader.isConstant ||= isLive && this.#clock.nowMs() - sinceMs >= CONSTANT_MS;
+  }
+
+  /** Moves the times from before the clock was set back to the present. */
+  #notAfter(nowMs: number): void {
+    const wasSetBack = nowMs < this.#latestMs;
+    this.#latestMs = nowMs;
+    if (!wasSetBack) return;
+    this.#events.notAfter(nowMs);
+    for (const reader of this.#readers.values()) {
+      reader.taken.notAfter(nowMs);
+      reader.leftAtMs &&= Math.min(reader.leftAtMs, nowMs);
+    }
+    for (const [id, { events, atMs = 0 }] of this.#writers)
+      if (atMs > nowMs) this.#writers.set(id, { events, atMs: nowMs });
   }
 
   #update(): void {
     const nowMs = this.#clock.wallMs();
+    if (isPlausible(nowMs)) this.#notAfter(nowMs);
     const { seen } = this.#log;
     for (const sessions of this.#sessions.values()) this.#sampleReader(trackedOf(sessions)!);
     for (const [id, { leftAtMs }] of this.#readers)
@@ -275,12 +293,12 @@ export class TopicActivity {
 
   sample(): void {
     this.#update();
-    if (this.#clock.wallMs() - this.#storedAtMs >= STORE_MS) this.store();
+    if (this.#clock.nowMs() - this.#storedAtMs >= STORE_MS) this.store();
   }
 
   store(): void {
     this.#update();
-    this.#storedAtMs = this.#clock.wallMs();
+    this.#storedAtMs = this.#clock.nowMs();
     if (!this.#hasChanged) return;
     const stored: Stored = {
       events: this.#events.points,

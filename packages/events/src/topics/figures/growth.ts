@@ -28,6 +28,12 @@ export class Growth {
     return this.#points.at(-1);
   }
 
+  /** Moves the points that a clock has dated in the future to the present. They would stay in front of newer points. */
+  notAfter(nowMs: number): void {
+    const points = this.#points;
+    for (let at = points.length - 1; at >= 0 && points[at]![0] > nowMs; at--) points[at] = [nowMs, points[at]![1]];
+  }
+
   add(atMs: number, count: number): void {
     if (count === this.last?.[1]) return;
     this.#points.push([atMs, count]);
