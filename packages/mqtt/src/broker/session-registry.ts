@@ -85,6 +85,7 @@ export class SessionRegistry {
   start(): void {
     const { store, dispatcher, publishWill } = this.#options;
     for (const { last, remove } of store.keptWills()) publishWill(last, remove);
+    store.followClock();
     for (const record of store.unfinished()) this.#endEarlier(record);
     const dispatched = new Position(new Incarnations(dispatcher.feed.position.incarnations));
     for (const record of store.records()) {
@@ -319,6 +320,7 @@ export class SessionRegistry {
     const { position } = dispatcher.feed;
     const isRare = ++this.#checkpoints % QUIET_CHECKPOINTS === 0;
     store.retry();
+    store.followClock();
     if (isRare) this.#removeExpired();
     const lasting = [...this.connected].filter(({ isLasting }) => isLasting);
     const confirmations = lasting.reduce((sum, { outbox }) => sum + outbox.confirmations, 0);

@@ -90,7 +90,7 @@ export class SystemTopics {
     const { self, name, clock } = this.#options;
     const expiresAtMs = clock.wallMs() + KNOWN_MS;
     const known = this.#hubs.get(`${self}/hub`);
-    const isCurrent = nameIn(known?.body) === name && expiresAtMs - (known?.expiresAtMs ?? 0) < DAY_MS;
+    const isCurrent = nameIn(known?.body) === name && Math.abs(expiresAtMs - (known?.expiresAtMs ?? 0)) < DAY_MS;
     // Store this hub's name at most once per `UPDATE_MS`. If the write fails, for example on a full disk, a later
     // update of the `$SYS` topics retries it.
     if (isCurrent || clock.nowMs() - this.#renewedAtMs < UPDATE_MS) return;

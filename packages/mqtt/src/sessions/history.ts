@@ -15,7 +15,7 @@
  *
  * `Broker` owns this object and calls `close`. It holds one position and a set of at most `MAX_MET` node ids.
  */
-import type { HostClock, ReadEvent, Topic } from "@meshwork/events";
+import { CallTime, type HostClock, isPlausible, type ReadEvent, type Topic } from "@meshwork/events";
 import { Incarnations, Position, positionFromText, positionToText, writerOf } from "@meshwork/log";
 import type { NodeDirectory } from "@meshwork/node";
 import { keepsTopic } from "@meshwork/protocol";
@@ -55,7 +55,8 @@ export class History {
   disk: number | undefined;
   readonly #options: HistoryOptions;
   readonly #end = new AbortController();
-  readonly #startedAtMs: number;
+  readonly #start: CallTime;
+  #isFirstStart = false;
   #begunMs = 0;
   #events = new Position();
   /** The events that were on the local disk at startup. */
@@ -68,7 +69,7 @@ export class History {
 
   constructor(options: HistoryOptions) {
     this.#options = options;
-    this.#startedAtMs = options.clock.nowMs();
+    this.#start = new CallTime(options.clock);
   }
 
   /** `stored` holds the events that were on the local disk at startup, before any replication. */
@@ -81,6 +82,7 @@ export class History {
     const hasServed = note !== undefined || store.count > 0 || stored.endsOf(writerOf(self)).length > 0;
     const isKnown = hasServed && (stored.count > 0 || (note !== undefined && store.isOfThisDisk));
     this.#events = new Position(new Incarnations(stored.incarnations));
+    this.#isFirstStart = !isKnown;
     this.disk = isKnown ? note?.disk : clock.wallMs();
     if (isKnown) this.#begunMs = note?.begunMs ?? 0;
     else this.#begin(clock.wallMs() - CLOCKS_MS);
@@ -170,11 +172,13 @@ export class History {
 
   /** Whether this time is before the hub's first start. */
   #isBefore(timeMs: number): boolean {
-    if (timeMs >= this.#begunMs) return false;
     const { clock } = this.#options;
+    if (this.#isFirstStart && !isPlausible(this.#begunMs) && isPlausible(this.#start.wallMs - CLOCKS_MS))
+      this.#begin(this.#start.wallMs - CLOCKS_MS);
+    if (timeMs >= this.#begunMs) return false;
     // The hub's first start cannot be later than the start of this process. If the stored time of the first start is
     // later, the clock was ahead when that time was stored, so correct it.
-    const latestMs = clock.wallMs() - (clock.nowMs() - this.#startedAtMs) - CLOCKS_MS;
+    const latestMs = clock.wallMs() - this.#start.agoMs - CLOCKS_MS;
     if (latestMs < this.#begunMs - CLOCKS_MS) this.#begin(latestMs);
     return timeMs < this.#begunMs;
   }

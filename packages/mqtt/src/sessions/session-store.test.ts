@@ -140,3 +140,47 @@ test("a new hub delivers the new messages of a hub whose clock is an hour behind
   await other.node.append("devices", "new", { key: "lamp" });
   await eventually(() => expect(lamp.got).toEqual(["lamp new"]));
 });
+
+const YEAR_MS = 365 * 24 * HOUR_MS;
+const UNSET_MS = -56 * YEAR_MS;
+
+test.each([
+  ["is a year ahead at the first start", YEAR_MS, YEAR_MS, false],
+  ["jumps a year ahead", 0, YEAR_MS, false],
+  ["jumps a year ahead before a restart", 0, YEAR_MS, true],
+  ["shows last night", -12 * HOUR_MS, -12 * HOUR_MS, false],
+  ["shows last night before a restart", -12 * HOUR_MS, -12 * HOUR_MS, true],
+  ["is unset", UNSET_MS, UNSET_MS, true],
+])("sessions last as long as their clients ask if the clock %s", async (_, clockErrorMs, laterErrorMs, restarts) => {
+  let hub = await hubs.start({ clockErrorMs });
+  const visit = async (clientId: string) => {
+    await (await hub.connect({ clientId, properties: { sessionExpiryInterval: 100 } })).disconnect();
+    await hubs.sleep(100);
+  };
+  hubs.setClockError(hub, laterErrorMs);
+  await hubs.sleep(15_000);
+  await visit("early");
+  hubs.setClockError(hub, 0);
+  await hubs.sleep(20_000);
+  if (restarts) hub = await hubs.restart(hub);
+  await visit("late");
+  await hubs.sleep(60_000);
+  expect(hub.broker.store.count).toBe(2);
+  await hubs.sleep(50_000);
+  expect(hub.broker.store.count).toBe(0);
+});
+
+test("a hub whose clock was unset at its first start delivers no messages from before that start", async () => {
+  const old = await hubs.start();
+  await old.node.append("devices", "old", { key: "lamp" });
+  await hubs.sleep(60_000);
+  hubs.mesh.machine("new");
+  hubs.mesh.split("new");
+  const hub = await hubs.start({ clockErrorMs: UNSET_MS }, "new");
+  const lamp = await hub.connect({ clientId: "lamp" });
+  await lamp.subscribe("lamp");
+  hubs.setClockError(hub, 0);
+  hubs.mesh.heal();
+  await old.node.append("devices", "new", { key: "lamp" });
+  await eventually(() => expect(lamp.got).toEqual(["lamp new"]));
+});

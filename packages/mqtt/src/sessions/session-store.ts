@@ -6,6 +6,7 @@
  */
 
 import { clientUser, type MeshError, type Share, type Shares, type User } from "@meshwork/base";
+import { isExpired, isPlausible } from "@meshwork/events";
 import { type Position, positionToText } from "@meshwork/log";
 import type { HubProblems } from "../hub-problems.js";
 import { LimitError, noRoom } from "../limits.js";
@@ -13,6 +14,7 @@ import { Reason, type Will } from "../packets/packet.js";
 import { StoredValues, type StoredValuesOptions, type Value } from "../topics/stored-values.js";
 import { userOf } from "./client-id.js";
 import type { Session } from "./session.js";
+import { SessionEnds } from "./session-ends.js";
 import { SessionIndex } from "./session-index.js";
 import { type Parts, partNamesOf, readPages, readWill, WILL_NAMES, writeWill } from "./session-parts.js";
 import type { LastWill } from "./session-record.js";
@@ -61,7 +63,7 @@ interface Saving {
   hasFailed: boolean;
 }
 
-interface SessionStoreOptions extends Omit<StoredValuesOptions, "timeFor"> {
+interface SessionStoreOptions extends Omit<StoredValuesOptions, "hasExpired"> {
   readonly problems: HubProblems;
   /** Returns the present time, to be compared with a deadline that was set at `setAtMs`. */
   readonly timeFor: (setAtMs: number) => number;
@@ -80,6 +82,7 @@ export class SessionStore {
   readonly #saving = new Map<string, Saving>();
   readonly #shares: Shares;
   readonly #index: SessionIndex;
+  readonly #ends: SessionEnds;
   readonly #recordKeys = new Set<string>();
   readonly #partKeys = new Set<string>();
 
@@ -93,14 +96,12 @@ export class SessionStore {
     };
     this.#options = options;
     this.#shares = shares;
+    this.#ends = new SessionEnds(options.clock);
     this.#index = new SessionIndex(shares);
     const owners = { of: ownerOf, bytes: shares.pool("mqttSessionBytes") };
-    // A session's expiry counts from the end of its connection. The record may have been written again since then,
-    // after the clock has jumped.
-    const timeFor = ({ body, changedAtMs }: Value) => options.timeFor(readSession(body)?.endedAtMs ?? changedAtMs);
     this.#values = new StoredValues({
       ...options,
-      timeFor,
+      hasExpired: (key, value) => this.#hasExpired(key, value),
       filter: `${options.self}/#`,
       isPrivate: true,
       owners,
@@ -115,6 +116,7 @@ export class SessionStore {
    */
   #indexStored(key: string): void {
     const record = readSession(this.#bodyOf(key));
+    if (!this.#recordKeys.has(key)) this.#ends.delete(key);
     if (record === undefined) this.#index.delete(key);
     else this.#index.set(key, record);
   }
@@ -140,12 +142,31 @@ export class SessionStore {
   }
 
   /**
-   * The current time, but never earlier than the node's trusted time or the newest record in this store. These bounds
-   * are needed because a clock without a battery can start in 1970. If a client's disconnection were dated 1970, its
-   * session would expire as soon as the clock is corrected.
+   * The current time, but never earlier than the node's trusted time. A clock without a battery can start in 1970, and
+   * the newest record then gives the time. Otherwise that record does not count, because it may be dated in the future.
    */
   get nowMs(): number {
-    return Math.max(this.#options.clock.wallMs(), this.#options.trustedMs() ?? 0, this.#values.latestMs);
+    const nowMs = Math.max(this.#options.clock.wallMs(), this.#options.trustedMs() ?? 0);
+    return isPlausible(nowMs) ? nowMs : Math.max(nowMs, this.#values.latestMs);
+  }
+
+  /** Call this regularly. After a step of the clock, it corrects the stored ends of sessions for the next process. */
+  followClock(): void {
+    const { nowMs } = this;
+    if (!isPlausible(this.#options.clock.wallMs()) || !this.#ends.hasStepped(nowMs)) return;
+    for (const record of this.records()) {
+      const endedAtMs = this.#ends.corrected(this.#keyOfClient(record.clientId), record.endedAtMs ?? nowMs, nowMs);
+      if (endedAtMs !== undefined) this.save({ ...record, endedAtMs });
+    }
+  }
+
+  #hasExpired(key: string, value: Value): boolean {
+    const leftMs = this.#ends.leftMs(key);
+    if (leftMs !== undefined) return leftMs <= 0;
+    const { clock, timeFor } = this.#options;
+    return (
+      isExpired(value, clock) && value.expiresAtMs! <= timeFor(readSession(value.body)?.endedAtMs ?? value.changedAtMs)
+    );
   }
 
   get size(): number {
@@ -188,9 +209,9 @@ export class SessionStore {
   }
 
   /** Whether the session has not expired. An expired session stays stored until its will has been sent. */
-  isResumable({ expirySeconds, endedAtMs = this.nowMs }: SessionRecord): boolean {
-    const nowMs = this.#options.timeFor(endedAtMs);
-    return expirySeconds > 0 && endedAtMs + expirySeconds * 1_000 > nowMs;
+  isResumable({ clientId, expirySeconds, endedAtMs = this.nowMs }: SessionRecord): boolean {
+    const agoMs = this.#ends.agoMs(this.#keyOfClient(clientId)) ?? this.#options.timeFor(endedAtMs) - endedAtMs;
+    return expirySeconds > 0 && expirySeconds * 1_000 > agoMs;
   }
 
   /**
@@ -263,6 +284,9 @@ export class SessionStore {
     const { clientId, endedAtMs, expirySeconds, will } = record;
     const key = this.#keyOfClient(clientId);
     const expiresAtMs = endedAtMs === undefined || will !== undefined ? undefined : endedAtMs + expirySeconds * 1_000;
+    if (endedAtMs === undefined) this.#ends.delete(key);
+    else if (endedAtMs !== this.get(clientId)?.endedAtMs)
+      this.#ends.set(key, Math.max(0, this.nowMs - endedAtMs), expirySeconds * 1_000);
     for (const [name, body] of parts) this.#store(`${key}/${name}`, body, undefined);
     this.#index.set(key, record);
     this.#store(key, writeRecord(record), expiresAtMs, done);
@@ -272,6 +296,7 @@ export class SessionStore {
     const record = this.get(clientId);
     if (record === undefined) return;
     const key = this.#keyOfClient(clientId);
+    this.#ends.delete(key);
     this.#index.delete(key);
     this.#store(key, undefined, undefined);
     for (const name of partNamesOf(record)) this.#store(`${key}/${name}`, undefined, undefined);

@@ -63,8 +63,8 @@ export interface Owners {
 export interface StoredValuesOptions {
   readonly topic: Topic;
   readonly clock: HostClock;
-  /** If this option is set, it must confirm that a value has expired. It returns the present time for that value. */
-  readonly timeFor?: (value: Value) => number;
+  /** Decides whether a value with an expiry has expired. By default, the wall clock decides. */
+  readonly hasExpired?: (key: string, value: Value) => boolean;
   /** The id of this node. */
   readonly self: string;
   /** The store reads only the keys that match this filter. */
@@ -186,12 +186,12 @@ export class StoredValues {
 
   get(key: string): TakenValue | undefined {
     const value = this.#latest.values.get(key);
-    return value === undefined || this.#isGone(value) ? undefined : value;
+    return value === undefined || this.#isGone(key, value) ? undefined : value;
   }
 
   *entries(): Generator<readonly [key: string, value: Value & { readonly body: Uint8Array }]> {
     for (const [key, value] of this.#latest.values)
-      if (!this.#isGone(value)) yield [key, value as Value & { readonly body: Uint8Array }];
+      if (!this.#isGone(key, value)) yield [key, value as Value & { readonly body: Uint8Array }];
   }
 
   /**
@@ -298,7 +298,7 @@ export class StoredValues {
     const { clock } = this.#options;
     const startMs = clock.nowMs();
     if (startMs < this.#nextSweepMs && this.size > FEW_VALUES) return false;
-    this.#latest.dropIf((other, last) => other !== except && this.#isGone(last));
+    this.#latest.dropIf((other, last) => other !== except && this.#isGone(other, last));
     this.#nextSweepMs = startMs + SWEEP_REST * (clock.nowMs() - startMs);
     return true;
   }
@@ -308,10 +308,10 @@ export class StoredValues {
     this.#latest.dropIf(() => true);
   }
 
-  #isGone(value: Value): boolean {
-    const { clock, timeFor } = this.#options;
+  #isGone(key: string, value: Value): boolean {
+    const { clock, hasExpired } = this.#options;
     if (value.body === undefined) return true;
-    return isExpired(value, clock) && (timeFor === undefined || value.expiresAtMs! <= timeFor(value));
+    return value.expiresAtMs !== undefined && (hasExpired?.(key, value) ?? isExpired(value, clock));
   }
 
   async close(): Promise<void> {
