@@ -8,7 +8,6 @@
 import { keyMatcher, keyOf } from "@meshwork/protocol";
 import { type Batch, eventsOf } from "../batches/batch.js";
 import { hashOfFilter } from "../batches/key-hashes.js";
-import { withFile } from "../disk/disk.js";
 import { type Block, type Extent, type FileIndex, mayHaveKey } from "../indexes/file-index.js";
 import { removeSpans, type Span, spanDecoder } from "../indexes/spans.js";
 import type { Position } from "../positions/position.js";
@@ -32,8 +31,6 @@ export interface Beginning extends Pacing {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A search by time assumes that writers' clocks are ahead of this node's clock by at most this much. */
-const MAX_AHEAD_MS = 3_600_000;
 /**
  * A search with a key filter remembers up to this many parts of the log in which no key matched. It needs them to
  * include the events between two matches in the read, so that the reader's position has fewer gaps (see `#passed`). If
@@ -102,16 +99,14 @@ class Search {
   }
 
   async run(): Promise<LeftOut> {
-    const { disk, files, indexes } = this.#log;
+    const { files, indexes } = this.#log;
     for (const file of files.toReversed()) {
       if (this.#wanted <= 0) break;
       const index = await indexes.of(file);
       await this.#pause();
+      // A search by time cannot stop at an old file. A writer that was offline pushes old events late, and the time of
+      // the file itself comes from the machine's clock, which may have been wrong.
       if (index.newestMs >= this.#sinceMs) await this.#searchFile(file, index);
-      // The search goes from the newest file to the oldest, and stops at a file that was last modified before the
-      // requested time. The events' own timestamps cannot tell it when to stop. A writer that was offline pushes old
-      // events late, so a file with only old events may follow a file with newer events.
-      else if ((await withFile(disk, file.name, (open) => open.modifiedMs())) < this.#sinceMs - MAX_AHEAD_MS) break;
     }
     const fromMs = this.#wanted > 0 ? this.#sinceMs : this.#oldestMs;
     return { left: this.#left.trimmed(), wanted: this.#wanted, fromMs };
