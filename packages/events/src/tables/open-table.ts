@@ -6,7 +6,7 @@
  */
 
 import { MeshError, Serial, type Share, unlessAborted } from "@meshwork/base";
-import { type EventName, Position, positionFromText, positionToText } from "@meshwork/log";
+import { type EventName, type Log, Position, positionFromText, positionToText } from "@meshwork/log";
 import { encodeEvent, isReservedKey } from "@meshwork/protocol";
 import type { TableOptions, TableSetOptions } from "../api/types.js";
 import type { EventsHost } from "../host.js";
@@ -37,6 +37,8 @@ export class OpenTable {
   readonly #unfinished: Topics["unfinished"];
   readonly #programs: Topics["programs"];
   readonly #rights: Topics["rights"];
+  /** The node's changes and appends of a key share one order, even if a wrong clock has dated the key in the future. */
+  readonly #changeTimes: () => Log["changeTimes"];
   /** The reads are charged to the client that has opened the table. They can outlast that client's own share. */
   readonly #share: Share | undefined;
   readonly #stop = new AbortController();
@@ -67,6 +69,7 @@ export class OpenTable {
     this.#programs = topics.programs;
     this.#unfinished = topics.unfinished;
     this.#rights = topics.rights;
+    this.#changeTimes = () => topics.replicas.ready(topic.key)?.log.changeTimes;
     this.#share = limits.isUnused ? undefined : limits.share && topics.host.shares.open(limits.share.user);
     this.view = new TableView(topics.host, topic.key, limits);
     this.#catchUp = new CatchUp({
@@ -88,7 +91,8 @@ export class OpenTable {
       },
       onSample: () => {
         const { currentAtMs, isCurrent } = this.#catchUp;
-        const isDue = !isCurrent || this.#recordedAtMs === 0 || currentAtMs - this.#recordedAtMs > RECORD_CURRENT_MS;
+        const isDue =
+          !isCurrent || this.#recordedAtMs === 0 || Math.abs(currentAtMs - this.#recordedAtMs) > RECORD_CURRENT_MS;
         if (isDue) this.#recordCurrent();
       },
     });
@@ -282,11 +286,13 @@ export class OpenTable {
   /** Applies events to the table. Throws if the table has closed or failed, which also ends its reads. */
   #take(events: Iterable<ReadEvent>, last: ReadEvent, isHistory = false): void {
     this.#stop.signal.throwIfAborted();
+    const [changeTimes, nowMs] = [this.#changeTimes(), this.#host.clock.wallMs()];
     for (const event of events) {
       const { key, body, labels, changedAtMs } = event;
       if (key === undefined || isReservedKey(key)) continue;
       const text = labels?.body === undefined ? undefined : jsonTextOf(body);
       this.view.apply({ key, changedAtMs, id: event.id, text }, body.length);
+      if (changedAtMs > nowMs && event.from.id !== this.#host.self.id) changeTimes?.seen(key, changedAtMs);
       if (isHistory) this.#host.onBytesCopied?.(body.length);
     }
     if (this.view.error !== undefined) this.#stop.abort(this.view.error);
@@ -343,19 +349,23 @@ export class OpenTable {
       };
     });
     const store = (whenStored: () => void) =>
-      this.view.change(key, (changedAtMs) => {
-        const onStored = ({ incarnation, n }: EventName) => {
-          const change = { key, changedAtMs, id: `${host.self.id}/${incarnation}/${n}`, text };
-          // A closed table must not write its cache file any more, so use `restore`, which changes only the values in
-          // memory. When the table is reopened, it finds the change in the log.
-          if (this.#stop.signal.aborted) this.view.restore(change, body?.length ?? 0);
-          else this.view.apply(change, body?.length ?? 0);
-          whenStored();
-          onEnd();
-        };
-        const topic = AS_OPERATOR in options ? this.#topic : this.#programs.viewOf(this.#topic);
-        return appendTo(topic, encodeEvent({ ...labels, changedAtMs, body }), { ...copies, hooks: { onStored } });
-      });
+      this.view.change(
+        key,
+        (changedAtMs) => {
+          const onStored = ({ incarnation, n }: EventName) => {
+            const change = { key, changedAtMs, id: `${host.self.id}/${incarnation}/${n}`, text };
+            // A closed table must not write its cache file any more, so use `restore`, which changes only the values in
+            // memory. When the table is reopened, it finds the change in the log.
+            if (this.#stop.signal.aborted) this.view.restore(change, body?.length ?? 0);
+            else this.view.apply(change, body?.length ?? 0);
+            whenStored();
+            onEnd();
+          };
+          const topic = AS_OPERATOR in options ? this.#topic : this.#programs.viewOf(this.#topic);
+          return appendTo(topic, encodeEvent({ ...labels, changedAtMs, body }), { ...copies, hooks: { onStored } });
+        },
+        this.#changeTimes()?.earliestMsOf(key),
+      );
     const change = () => this.#changes.run(key, check && (() => check(this.view.values.get(key)?.id)), store);
     // The live read may not have applied an append that this node has already acknowledged. A check must see that append.
     const changing = this.#inOrder(check && this.#diskRead.request(), change);

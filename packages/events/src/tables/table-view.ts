@@ -228,11 +228,11 @@ export class TableView {
 
   /**
    * Calls `store` with the timestamp for a new change of the key. The timestamp is later than every change of the key
-   * that this table has applied or is still storing.
+   * that this table has applied or is still storing, and is at least `leastMs`.
    */
-  async change(key: string, store: (changedAtMs: number) => Promise<unknown>): Promise<void> {
+  async change(key: string, store: (changedAtMs: number) => Promise<unknown>, leastMs = 0): Promise<void> {
     this.check();
-    const earliestMs = Math.max(this.#host.clock.wallMs(), (this.#pending.get(key) ?? 0) + 1);
+    const earliestMs = Math.max(this.#host.clock.wallMs(), (this.#pending.get(key) ?? 0) + 1, leastMs);
     const changedAtMs = this.#latest.nextTime(key, earliestMs);
     if (changedAtMs === undefined)
       throw new MeshError("MESH_E_REFUSED", `${key} of ${this.#topic} was changed in the year 9999; nothing is later`);

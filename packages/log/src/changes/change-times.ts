@@ -82,7 +82,7 @@ export class ChangeTimes {
 
   /** Returns the earliest time with which a new change of the key wins over the noted changes. */
   earliestMsOf(key: string): number {
-    return this.#keys.size === 0 ? 0 : Math.max(this.#keys.timeOf(hashKey(key)), this.#keys.timeOf(ALL_KEYS)) + 1;
+    return this.#keys.size === 0 ? 0 : Math.max(0, this.#keys.timeOf(hashKey(key)), this.#keys.timeOf(ALL_KEYS)) + 1;
   }
 
   /** Whether `dated` would leave new events as they are, so that they may be signed before their write. */
@@ -118,13 +118,10 @@ export class ChangeTimes {
   stored(batches: readonly Batch[], incarnation: string | undefined): void {
     const farMs = this.#log.now() + AHEAD_MS;
     for (const batch of batches) {
-      const { id, timeMs, bytes } = batch;
+      const { id, timeMs } = batch;
       const isOwn = id === this.#log.id && batch.incarnation === incarnation;
       if (isOwn) this.#ownMs = timeMs;
       if (timeMs <= farMs || isOwn) this.#unnotedMs = Math.max(this.#unnotedMs, timeMs);
-      // While no key is ahead, the first event stands for its batch, because decoding all events would take too long.
-      const first = quickLabelsIn(bytes, HEAD_BYTES + LENGTH_BYTES, endOfEventAt(bytes, HEAD_BYTES));
-      if (!this.isAhead && Math.max(timeMs, first?.changedAtMs ?? 0) <= farMs) continue;
       // This node may use its own time again. A busy key would otherwise run away from the true time.
       if (this.#note(batch, farMs, isOwn ? -1 : 0)) this.#options.onOverruled(id);
     }
@@ -140,9 +137,13 @@ export class ChangeTimes {
 
   /** Notes the changes after `farMs`, and those of known keys. Returns true if a change has lost against the future. */
   #note(batch: Batch, farMs: number, shiftMs = 0): boolean {
+    const { bytes, timeMs } = batch;
+    // While no key is ahead, the first event stands for its batch, because decoding all events would take too long.
+    const first = quickLabelsIn(bytes, HEAD_BYTES + LENGTH_BYTES, endOfEventAt(bytes, HEAD_BYTES));
+    if (!this.isAhead && Math.max(timeMs, first?.changedAtMs ?? 0) <= farMs) return false;
     let hasLost = false;
     for (const event of labelledEventsOf(batch)) {
-      const { key, changedAtMs = batch.timeMs } = decodeEvent(event);
+      const { key, changedAtMs = timeMs } = decodeEvent(event);
       if (key === undefined || changedAtMs > MAX_TIME_MS || this.#isClosed) continue;
       const hash = hashKey(key);
       const knownMs = this.#keys.timeOf(hash);
@@ -185,7 +186,11 @@ export class ChangeTimes {
     this.#unnotedMs = nowMs;
     this.#ownMs = Number.NEGATIVE_INFINITY;
     if (this.#files.seen.writerCount === 0) return undefined;
-    this.#searching = this.#search(nowMs).finally(() => (this.#searching = undefined));
+    this.#searching = this.#search(nowMs).then(() => {
+      this.#searching = undefined;
+      // The clock may have been set back again meanwhile.
+      return this.search();
+    });
     return this.#searching;
   }
 
@@ -198,7 +203,7 @@ export class ChangeTimes {
       for (const file of this.#files.all.toReversed()) {
         const { name, size } = file;
         if (leftBytes <= 0 || this.#isClosed || searched.has(name) || !(await isWanted(file))) continue;
-        searched.add(name);
+        if (this.isAhead) searched.add(name);
         leftBytes -= size;
         // Damage is left to the reads that need the events.
         await withLogFile(disk, name, (open) => open.readAll(size, (batch) => this.#note(batch, nowMs))).catch(
@@ -208,7 +213,9 @@ export class ChangeTimes {
     };
     await readAll(async (file) => {
       const index = await indexes.known(file).catch(() => undefined);
-      return index === undefined || index.newestMs > nowMs;
+      if (index !== undefined && index.newestMs <= nowMs) return false;
+      const content = await index?.blocks().catch(() => undefined);
+      return content?.blocks.some(({ keys, newestMs }) => newestMs > nowMs && keys?.length !== 0) ?? true;
     });
     // The later changes of these keys have their times in labels, which no index shows.
     await readAll(() => this.isAhead);
