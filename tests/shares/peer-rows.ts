@@ -401,6 +401,13 @@ export const PEER_ROWS: readonly Row[] = [
     }));
     return { "the most workers": wire.encodeAbsentWorkers(workers) };
   }),
+  operation(TOPIC.time, "member", () => ({
+    "a vote that changes each time": (n) => {
+      const aheadMs = (n % 2) * 3_600_000;
+      return JSON.stringify({ machineMs: Date.now() + aheadMs, aheadMs, votes: true, isConfirmed: true });
+    },
+    "calls to compare again": "",
+  })),
   operation(TOPIC.history, "member", () => ({ "all topics": "*" }), { needs: ["history"] }),
   operation(
     TOPIC.losses,

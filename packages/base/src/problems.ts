@@ -108,6 +108,11 @@ export class Problems {
     this.#write = write;
   }
 
+  /** Returns the time by which the problems are dated. On a node, this is the mesh's time. */
+  wallMs(): number {
+    return this.#clock.wallMs();
+  }
+
   get size(): number {
     const own = [...this.#kinds.values()].map(({ open }) => open);
     return [...own, ...this.#parts.keys()].reduce((sum, { size }) => sum + size, 0);

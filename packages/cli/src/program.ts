@@ -5,6 +5,7 @@
 
 import { MeshError } from "@meshwork/base";
 import { readEnvironment, VERSION } from "@meshwork/node";
+import { clockCorrectionOf } from "@meshwork/node/parts";
 import { Command, CommanderError } from "commander";
 import { addNode } from "./commands/node.js";
 import { inTemporaryNode } from "./commands/support/temporary-console.js";
@@ -107,6 +108,7 @@ export async function runCommand(
   };
   const usesRunningNode = beside === undefined && !CHOOSES_NODES.includes(args[0] ?? "");
   const notes: string[] = [];
+  let isRunning = false;
   const run = (all: readonly string[], own: Io) => runCommand(all, own, { bundleUrl, beside, moreCommands });
   const context: CommandContext = {
     io: { ...io, env: readEnvironment(usesRunningNode ? withConfiguredNode(io) : io.env) },
@@ -114,7 +116,8 @@ export async function runCommand(
     console: undefined,
     colours: ownColours(io.colour),
     bundleUrl,
-    note: (line) => void (json || notes.push(`${line}\n`)),
+    note: (line) => void (json || (isRunning ? io.err(`${line}\n`) : notes.push(`${line}\n`))),
+    clockCorrectionMs: clockCorrectionOf(beside?.node),
     setExitCode,
     run,
   };
@@ -145,6 +148,7 @@ export async function runCommand(
       await checkConsoleMesh(context, command);
       // A command that the node runs is parsed twice, so only the process that runs it prints the notes.
       for (const line of notes) io.err(line);
+      isRunning = true;
     });
     await program.parseAsync(withHelp(args), { from: "user" });
     return exitCode;

@@ -60,7 +60,7 @@ export function serveWebSockets(host: RealHost, webSockets: WebSocketPath): bool
 
 async function startServer(host: RealHost, address: HttpAddress): Promise<AttachedPart> {
   const problems = new PortProblems(host.problems, `clients of ${host.self.name}`, {});
-  const clients = new KnownClients(host.dataDir, problems);
+  const clients = new KnownClients(host.dataDir, problems, host.clock.wallMs);
   const service = new HttpService(host, clients, problems);
   let server: ClientServer | undefined;
   const running: AttachedPart = {

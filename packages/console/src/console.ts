@@ -25,7 +25,7 @@ import type { ServerCertificate } from "./http/tls-port.js";
 import { ConsoleJournal } from "./journal/console-journal.js";
 import { ConsoleMetrics } from "./metrics/console-metrics.js";
 import { ConsoleModel, type ModelOptions } from "./model/model.js";
-import { type ConsoleClock, systemClock } from "./ports/clock.js";
+import { type ConsoleClock, clockOf } from "./ports/clock.js";
 import { ConsoleError } from "./schemas/errors.js";
 
 export interface ConsoleOptions extends ConsoleTokens, Omit<ModelOptions, "clock" | "keep" | "journal"> {
@@ -115,12 +115,14 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   certificate?.read();
   if (limits.keep !== undefined && !(limits.keep > 0 && limits.keep <= MAX_KEEP))
     throw new ConsoleError("MESH_E_INVALID_INPUT", `limits.keep must be above 0 and at most ${MAX_KEEP}`);
-  const clock = options.clock ?? systemClock;
+  const clock = options.clock ?? clockOf(node);
   const onInternal = (error: unknown) => {
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
     options.log?.(`console: ${text.replaceAll("\n", " | ")}`);
   };
-  const problems = new Problems(PROCESS_CLOCK, ({ text }) => options.log?.(`console: ${text}`));
+  const problems = new Problems({ ...PROCESS_CLOCK, wallMs: clockOf(node).wallMs }, ({ text }) =>
+    options.log?.(`console: ${text}`),
+  );
   const people = new People({ directory, wallMs: () => clock.wallMs(), problems });
   const oidc = options.oidc && new OidcLogin(options.oidc, () => clock.nowMs());
   const journal =

@@ -200,10 +200,9 @@ export class Events {
     return this.#topics.rights.refusalOfPrograms(key);
   }
 
-  /** Resolves with the mesh's time, once the running comparisons of clocks have ended. */
-  async comparedTime(): Promise<number> {
+  /** Resolves when the time is confirmed, or the running comparisons of clocks have ended. */
+  async clocksCompared(): Promise<void> {
     await this.#topics.clocks.comparedWith();
-    return this.clock.wallMs();
   }
 
   /** Protects deadlines from a clock that jumps ahead. */

@@ -70,6 +70,7 @@ export { TABLE_LIMITS } from "./tables/tables.js";
 export { CallTime } from "./time/call-time.js";
 export { isPlausible, MeshClock } from "./time/mesh-clock.js";
 export type { Moment } from "./time/retention-clock.js";
+export { peekCorrection } from "./time/time-file.js";
 export { askForStatus, type Requester } from "./topics/figures/ask-for-status.js";
 export { acceptTopicLoss } from "./topics/losses/accept.js";
 export type { ReadQuery } from "./topics/reading/query.js";

@@ -19,7 +19,7 @@ export const kafkaPart: NodePart<{ readonly settings: KafkaSettings }, RealHost>
     useNativeCrc32c(findNativeCrc32c());
     const host = brokerHostOf(node, settings);
     const { problems } = host;
-    const broker = await Broker.start(host, new KnownClients(node.dataDir, problems));
+    const broker = await Broker.start(host, new KnownClients(node.dataDir, problems, host.clock.wallMs));
     const listeners = await openListeners(node.events.shares, settings, {
       onIncoming: (incoming) => broker.server.accept(incoming),
       onRefused: (address, fault) => broker.server.refused(`at ${address}`, String(fault)),

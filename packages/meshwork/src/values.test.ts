@@ -7,7 +7,11 @@ import { TESTBED_COMMANDS } from "@meshwork/testbed";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 
 let notes: string[] = [];
-const context = { io: { env: { TZ: "Europe/Berlin" }, cwd: "." }, note: (line: string) => void notes.push(line) };
+const context = {
+  io: { env: { TZ: "Europe/Berlin" }, cwd: "." },
+  clockCorrectionMs: 0,
+  note: (line: string) => void notes.push(line),
+};
 const program = await createProgram(context as unknown as CommandContext, async () => TESTBED_COMMANDS);
 
 interface Flag {

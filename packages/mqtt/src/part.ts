@@ -32,13 +32,16 @@ export const mqttPart: NodePart<{ readonly settings: MqttSettings }, RealHost> =
     const { self, clock, random, events, directory } = host;
     const { name } = self;
     const problems = hubProblems(host.problems, name);
-    const clients = new KnownClients(host.dataDir, problems);
+    const clients = new KnownClients(host.dataDir, problems, host.clock.wallMs);
     const starting = Broker.start({
       ...{ ...settings, events, clock, random, name, directory, problems },
       self: self.id,
       mayPublish: (user, topic, clientId) => {
         const client = clients.named(user);
-        return user === "" || (client !== undefined && !hasExpired(client) && mayPublish(client, topic, clientId));
+        return (
+          user === "" ||
+          (client !== undefined && !hasExpired(client, clock.wallMs()) && mayPublish(client, topic, clientId))
+        );
       },
     });
     const broker = await tellIfSlow(clock, starting, () =>

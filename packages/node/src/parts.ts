@@ -20,6 +20,7 @@ export { availableResources, findControlGroup, type GroupLimits, readGroupLimits
 export { quantityOf, type Settings, settingsOf } from "./config/settings.js";
 export { COMMAND_VARIABLES, type CommandVariable, entryOf, readVariable } from "./config/variables.js";
 export { channelOf } from "./events/channels.js";
+export { meshTimeAt } from "./events/clock.js";
 export { ownServers } from "./events/http-clients.js";
 export { takeLock } from "./identity/directory-lock.js";
 export { listField, readPrivateJson } from "./identity/private-json.js";
@@ -55,3 +56,4 @@ export { applyRepair, consumerFor, failedOf } from "./topic-control/repairs.js";
 export { surveyOf } from "./topic-control/report.js";
 export { rewindWarnings } from "./topic-control/rewind-warnings.js";
 export { topicControl } from "./topic-control/topic-control.js";
+export { clockCorrectionOf, meshTimeOf } from "./values/mesh-time.js";

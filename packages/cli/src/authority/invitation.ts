@@ -6,6 +6,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { createInvitation } from "@meshwork/node";
+import { meshTimeAt } from "@meshwork/node/parts";
 import { decodeCharter, formatTicket, MAX_ISSUERS, type PassRole } from "@meshwork/protocol";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { ReportedError, undecided } from "../terminal/failure.js";
@@ -29,12 +30,13 @@ export interface InvitationRequest {
  * Stores an invitation for new nodes at an issuer on this machine, and returns the ticket that redeems the invitation.
  * Throws MESH_E_AUTHORITY, with a hint, if no node on this machine may invite other nodes.
  */
-export function inviteNode(io: Io, request: InvitationRequest, nowMs: number) {
+export function inviteNode(io: Io, request: InvitationRequest) {
   const { role, type, label, uses } = request;
   const nodes = nodesToSearch(io, request.dataDir);
   const mesh = request.mesh ?? onlyMesh(io, nodes.filter(isMeant(io, request.dataDir)));
   const issuer = runningIssuer(io, nodes, mesh);
   const { root } = issuer.membership.meshes.get(mesh) as { root: string };
+  const nowMs = meshTimeAt(issuer.dataDir);
   const expiresAtMs = nowMs + request.forMs;
   const secret = createInvitation(issuer.dataDir, { mesh, role, type, label, uses, expiresAtMs }, nowMs);
   const ticket = formatTicket({

@@ -1,5 +1,6 @@
 /** Produces the bytes of a backup: the snapshots of the data directories, the settings, and the list. */
 import { setImmediate } from "node:timers/promises";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
 import { reserveOf } from "@meshwork/events";
 import { BOUNDS_FOLDER, type FileCopy, NodeFolder, Snapshot, withFile } from "@meshwork/log";
 import { hasStaleBounds } from "@meshwork/node";
@@ -113,7 +114,7 @@ export class BackupWriter {
 const fileOf = (path: string, bytes: Uint8Array): FileCopy => ({
   path,
   size: bytes.length,
-  modifiedMs: Date.now(),
+  modifiedMs: PROCESS_CLOCK.wallMs(),
   content: [bytes],
 });
 

@@ -6,6 +6,7 @@
 import { decodeText } from "@meshwork/base/system";
 import type { Permissions } from "@meshwork/clients";
 import type { MeshNode } from "@meshwork/node";
+import { meshTimeOf } from "@meshwork/node/parts";
 import type { Command } from "commander";
 import { secretIn } from "../authority/ticket-source.js";
 import { type CommandContext, collect, examples, jsonOption, printJson, quantity } from "../terminal/command.js";
@@ -115,7 +116,7 @@ export function addClient(program: Command, context: CommandContext): void {
       const { addClient: add, listClients } = await import("@meshwork/clients");
       const given = await permissionsIn(flags);
       const password = flags.passwordFile === undefined ? undefined : await passwordIn(context, flags.passwordFile);
-      const expiresAtMs = flags.expires === undefined ? undefined : Math.ceil(Date.now() + flags.expires);
+      const expiresAtMs = flags.expires === undefined ? undefined : Math.ceil(meshTimeOf(context.node) + flags.expires);
       const hadExpiry = listClients(dataDir).some((each) => each.name === name && each.expiresAtMs !== undefined);
       const token = add(dataDir, name, given, { renews: flags.newToken === true, password, expiresAtMs });
       context.io.keepPrivate?.();
@@ -157,7 +158,7 @@ export function addClient(program: Command, context: CommandContext): void {
     const expiryIn = (client: (typeof clients)[number]) =>
       client.expiresAtMs === undefined
         ? "never"
-        : `${minuteOf(client.expiresAtMs, context.io.env)}${hasExpired(client) ? " (expired)" : ""}`;
+        : `${minuteOf(client.expiresAtMs, context.io.env)}${hasExpired(client, meshTimeOf(context.node)) ? " (expired)" : ""}`;
     // Insert `expires` as the second column, because a narrow terminal cuts off the last columns.
     if (clients.some(({ expiresAtMs }) => expiresAtMs !== undefined))
       columns.splice(1, 0, { title: "expires", cell: expiryIn });

@@ -1,7 +1,7 @@
 /** `mesh complete` and `mesh accept-loss`: ask whether all events have arrived, and give up those that never will. */
 import type { Command } from "commander";
 import { type CommandContext, collect, examples } from "../terminal/command.js";
-import { momentOption } from "../terminal/moment-option.js";
+import { byMeshTime, momentOption } from "../terminal/moment-option.js";
 import { routed } from "../terminal/routing.js";
 import { type NodeFlags, withNode } from "./support/node-access.js";
 import { useTopic } from "./support/topic-hints.js";
@@ -36,7 +36,8 @@ ${examples(["mesh complete sales --until 18:00", "mesh complete sales --until ye
     )
     .action((topic: string, flags: NodeFlags & CompleteFlags) => {
       // A topic can be complete only up to a time that has passed.
-      const command = completeCommandIn(topic, { until: { atMs: Date.now() - 1, agoMs: 1 }, ...flags })!;
+      const until = byMeshTime(context, (nowMs) => ({ atMs: nowMs - 1, agoMs: 1 }));
+      const command = completeCommandIn(topic, { until, ...flags })!;
       return useTopic(context, flags, topic, (node, mesh) => showComplete(context, node, mesh, command));
     });
 }

@@ -81,7 +81,7 @@ ${examples(['mesh invite --type till --label "Berlin, till 2"', "mesh invite --m
         uses: flags.uses,
         forMs: flags.for,
       } as const;
-      const { ticket, issuer, ...invited } = inviteNode(io, request, Date.now());
+      const { ticket, issuer, ...invited } = inviteNode(io, request);
       if (!(await declareSites(context, flags, invited.mesh, issuer.dataDir))) return;
       const { addresses } = issuer.membership;
       io.keepPrivate?.();

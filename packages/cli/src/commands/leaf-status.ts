@@ -1,6 +1,7 @@
 /** Prints `mesh status` for a leaf. The leaf has all these figures itself, so the command causes no network traffic. */
 
 import type { MeshNode, NodeStats } from "@meshwork/node";
+import { meshTimeOf } from "@meshwork/node/parts";
 import { TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { duration } from "../terminal/format.js";
@@ -45,7 +46,7 @@ export async function showLeaf(
             ? `${metered(disk.freeBytes)} free`
             : "unknown",
       ],
-      ...(problems ? problemRows(problems, new Moments(context.io.env, Date.now())) : []),
+      ...(problems ? problemRows(problems, new Moments(context.io.env, meshTimeOf(context.node))) : []),
       ["sent", metered(sentBytes)],
       ["received", metered(receivedBytes)],
       ["a month", month],

@@ -78,10 +78,10 @@ export function addRead(program: Command, context: CommandContext): void {
     )
     .action(async (topic: string, flags: ReadFlags) => {
       const { io } = context;
-      const [since, until] = [flags.since?.atMs, flags.until?.atMs];
-      if (since !== undefined && until !== undefined && until < since) throw usage("--until lies before --since");
       const signal = io.untilInterrupted();
       await useTopic(context, flags, topic, async (node, mesh) => {
+        const [since, until] = [flags.since?.atMs, flags.until?.atMs];
+        if (since !== undefined && until !== undefined && until < since) throw usage("--until lies before --since");
         await untilKept(node, mesh, topic);
         const { last, after, follow = false, key, resume } = flags;
         const wanted = {

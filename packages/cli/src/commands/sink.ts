@@ -54,13 +54,20 @@ ${examples([
       const { cwd, env } = context.io;
       const nameOf = (value: "address" | keyof TargetOptions) =>
         value === "address" ? "the URL" : OPTIONS[value].flag;
-      if (flags.since !== undefined && flags.since.agoMs < 0)
-        context.io.err("warning: --since lies in the future, so a new target gets none of the events that exist now\n");
-      const sink = await planSink("mesh sink", { ...flags, topic, address: url, cwd, env, nameOf }, flags.since?.atMs);
+      const sink = await planSink("mesh sink", { ...flags, topic, address: url, cwd, env, nameOf });
       const signal = context.io.untilInterrupted();
       await useTopic(context, flags, topic, async (node, mesh) => {
+        if (flags.since !== undefined && flags.since.agoMs < 0)
+          context.io.err(
+            "warning: --since lies in the future, so a new target gets none of the events that exist now\n",
+          );
         await untilKept(node, mesh, topic);
-        await sinkInForeground(context, node, sink, { mesh, signal, isJson: flags.json === true });
+        await sinkInForeground(
+          context,
+          node,
+          { ...sink, sinceMs: flags.since?.atMs },
+          { mesh, signal, isJson: flags.json === true },
+        );
       });
     });
 }

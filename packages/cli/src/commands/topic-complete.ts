@@ -4,7 +4,7 @@
  */
 import { siteTitle } from "@meshwork/base";
 import type { BehindConsumer, Completeness, MeshNode, MissingWriter, TopicCompleteness } from "@meshwork/node";
-import { topicControl } from "@meshwork/node/parts";
+import { meshTimeOf, topicControl } from "@meshwork/node/parts";
 import { namesOf } from "../authority/rule-sentences.js";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { EXIT, usage } from "../terminal/failure.js";
@@ -28,9 +28,9 @@ export interface CompleteFlags {
   readonly json?: boolean;
 }
 
-export interface CompleteCommand extends Omit<CompleteFlags, "until"> {
+export interface CompleteCommand extends CompleteFlags {
   readonly topic: string;
-  readonly untilMs: number;
+  readonly until: GivenMoment;
 }
 
 /**
@@ -45,14 +45,16 @@ export function completeCommandIn(topic: string | undefined, flags: CompleteFlag
     throw usage("--sinks and --for go with --until: mesh complete sales --until yesterday --wait --sinks");
   if (until === undefined) return undefined;
   if (topic === undefined) throw usage("name the topic: mesh complete sales --until 18:00");
-  return { topic, untilMs: until.atMs, wait, acceptStopped, sinks, for: names, json };
+  return { topic, until, wait, acceptStopped, sinks, for: names, json };
 }
 
 export async function showComplete(context: CommandContext, node: MeshNode, mesh: string, command: CompleteCommand) {
   const { io } = context;
-  const { topic, untilMs, wait, acceptStopped, sinks, json } = command;
+  const { topic, wait, acceptStopped, sinks, json } = command;
+  const untilMs = command.until.atMs;
   const options = { until: untilMs, acceptStopped, sinks, for: command.for, signal: io.untilInterrupted() };
-  if (!json) io.err(`${wait ? "waiting for " : ""}${topic} until ${new Moments(io.env, Date.now()).exact(untilMs)}\n`);
+  if (!json)
+    io.err(`${wait ? "waiting for " : ""}${topic} until ${new Moments(io.env, meshTimeOf(node)).exact(untilMs)}\n`);
   let shown = "";
   let lost: TopicCompleteness | undefined;
   const onProgress = (progress: TopicCompleteness) => {

@@ -1,7 +1,7 @@
 /** The operator's commands for a group or named reader, such as `mesh groups retry sales fraud`. */
 
 import type { FailedEvent, GroupFigures, MeshNode } from "@meshwork/node";
-import { applyRepair, consumerFor, failedOf, rewindWarnings } from "@meshwork/node/parts";
+import { applyRepair, consumerFor, failedOf, meshTimeOf, rewindWarnings } from "@meshwork/node/parts";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { usage } from "../terminal/failure.js";
 import type { GivenMoment } from "../terminal/moment-option.js";
@@ -21,7 +21,7 @@ interface GroupCommand {
   readonly topic: string;
   readonly name: string;
   readonly event: string | undefined;
-  readonly sinceMs: number;
+  readonly since: GivenMoment | undefined;
   readonly json: boolean;
 }
 
@@ -43,13 +43,14 @@ export function groupCommandIn(topic: string | undefined, flags: GroupFlags): Gr
     topic,
     name: flags[action]!,
     event,
-    sinceMs: since?.atMs ?? 0,
+    since,
     json,
   };
 }
 
 export async function runGroupCommand(context: CommandContext, node: MeshNode, mesh: string, command: GroupCommand) {
   const { action, topic, json } = command;
+  const sinceMs = command.since?.atMs ?? 0;
   const at = { node, mesh, topic };
   // Hubs and keepers of earlier versions do not report the filter of a shared subscription.
   const name = command.name.startsWith("$share/")
@@ -59,10 +60,9 @@ export async function runGroupCommand(context: CommandContext, node: MeshNode, m
   const count =
     action === "failed"
       ? await listFailed(context, failedOf(at, group), json)
-      : await applyRepair(at, group, { ...command, action });
+      : await applyRepair(at, group, { ...command, action, sinceMs });
   if (action === "rewind")
-    for (const { message } of rewindWarnings(group, command.sinceMs, Date.now()))
-      context.io.err(`warning: ${message}\n`);
+    for (const { message } of rewindWarnings(group, sinceMs, meshTimeOf(node))) context.io.err(`warning: ${message}\n`);
   const result = inWords(command, group, count);
   if (!json) context.io.err(`${result}\n`);
   else if (action !== "failed") printJson(context, { topic, result });
@@ -81,11 +81,11 @@ async function listFailed({ io }: CommandContext, failed: AsyncIterable<FailedEv
   return count;
 }
 
-function inWords({ action, topic, sinceMs }: GroupCommand, group: GroupFigures, count: number): string {
+function inWords({ action, topic, since }: GroupCommand, group: GroupFigures, count: number): string {
   const { name, kafka, sink, derive } = group;
   const events = eventsText(count);
   if (action === "failed") return `${events} of ${topic} ${count === 1 ? "has" : "have"} failed in the group ${name}`;
-  if (action === "rewind") return `${name} goes on with the events since ${new Date(sinceMs).toISOString()}`;
+  if (action === "rewind") return `${name} goes on with the events since ${new Date(since?.atMs ?? 0).toISOString()}`;
   if (action === "forget") {
     if ((sink ?? derive) !== undefined) return `${sink?.target ?? derive?.to} is no longer listed`;
     if (kafka === undefined) return `${name} is forgotten, and begins anew`;

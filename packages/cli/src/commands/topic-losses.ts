@@ -1,7 +1,7 @@
 /** `mesh accept-loss NAME`, and the words in which the command describes lost events. */
 import { siteTitle } from "@meshwork/base";
 import type { BehindConsumer, Completeness, MeshNode } from "@meshwork/node";
-import { topicControl } from "@meshwork/node/parts";
+import { meshTimeOf, topicControl } from "@meshwork/node/parts";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { EXIT } from "../terminal/failure.js";
 import { Moments } from "../terminal/moments.js";
@@ -46,7 +46,7 @@ export async function acceptLoss(
   const { accepted, consumers, repairing, isArchiveDamaged, failed } = result;
   if (failed.length > 0 || repairing > 0 || isArchiveDamaged) context.setExitCode(EXIT.failed);
   if (json) return printJson(context, result);
-  const moments = new Moments(io.env, Date.now());
+  const moments = new Moments(io.env, meshTimeOf(node));
   for (const loss of accepted) {
     const note = loss.mayBeAtWriter ? "; the writer is offline, and the keepers will not ask it for them" : "";
     io.out(`accepted the loss of ${describe(loss, moments)}${note}\n`);

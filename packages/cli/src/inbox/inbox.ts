@@ -8,6 +8,7 @@ import { copyFile, link, mkdir, open, readdir, rm, stat } from "node:fs/promises
 import { basename, join } from "node:path";
 import type { Duplex } from "node:stream";
 import { MeshError } from "@meshwork/base";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
 import { checkReserve } from "@meshwork/events";
 import { NodeFolder } from "@meshwork/log";
 import type { IncomingStream, MeshNode } from "@meshwork/node";
@@ -73,7 +74,7 @@ async function removeAbandoned(directory: string): Promise<void> {
     if (!PARTIAL.test(name)) continue;
     const path = join(directory, name);
     const { mtimeMs } = await stat(path).catch(() => ({ mtimeMs: Number.POSITIVE_INFINITY }));
-    if (Date.now() - mtimeMs > ABANDONED_MS) await rm(path, { force: true });
+    if (PROCESS_CLOCK.wallMs() - mtimeMs > ABANDONED_MS) await rm(path, { force: true });
   }
 }
 

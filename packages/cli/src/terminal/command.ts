@@ -50,10 +50,11 @@ export interface CommandContext {
    */
   readonly bundleUrl: string;
   /**
-   * Tells the user how a value on the command line was read. The line is printed before the command runs, unless the
-   * command prints JSON.
+   * Tells the user how a value on the command line was read. The line is not printed if the command prints JSON.
    */
   note(line: string): void;
+  /** How far the mesh's time is ahead of this machine's clock. A temporary node sets it when it has joined. */
+  clockCorrectionMs: number;
   /** Sets the exit code. It applies only if the command ends without throwing. */
   setExitCode(code: number): void;
   /** Runs another command line with this `Io`, and resolves with its exit code. */

@@ -1,5 +1,6 @@
 /** Defines the flags that take a moment, such as `--since yesterday`. They are read in the terminal's time zone. */
 import { type MomentRules, readMoment } from "@meshwork/base";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { CommandContext } from "./command.js";
 import type { Io } from "./io.js";
@@ -9,7 +10,7 @@ const PLACEHOLDER = "<moment>";
 /** Scripts call these commands in loops, and the commands print no local times. */
 const WITHOUT_TIMES = ["append", "publish", "read", "send"];
 
-/** The value of a flag that takes a moment. */
+/** The value of a flag that takes a moment. Read its fields only when the command has its node, and so the mesh's time. */
 export interface GivenMoment {
   readonly atMs: number;
   /** How long the moment lay in the past when the flag was read. It is negative for a moment in the future. */
@@ -25,9 +26,9 @@ interface FlagRules extends Omit<MomentRules, "nowMs" | "zone"> {
 
 /** Returns a flag whose value is a `GivenMoment`. The flag tells the user how it has read the moment. */
 export function momentOption(context: CommandContext, flag: string, help: string, rules: FlagRules = {}): Option {
-  return new Option(`${flag} ${PLACEHOLDER}`, help).argParser((text): GivenMoment => {
+  const read = (text: string, meshMs: number): GivenMoment => {
     // An end lies a millisecond earlier, because a topic can be complete only up to a time that has passed.
-    const nowMs = Date.now() - (rules.isEnd ? 1 : 0);
+    const nowMs = meshMs - (rules.isEnd ? 1 : 0);
     const { env } = context.io;
     const moment = readMoment(text, { ...rules, nowMs, zone: zoneToReadIn(env) });
     if ("wanted" in moment) throw new InvalidArgumentError(`It must be ${moment.wanted}.`);
@@ -39,7 +40,28 @@ export function momentOption(context: CommandContext, flag: string, help: string
     const line = `${flag} ${text.trim()} is read as ${exact}`;
     if (remark !== undefined || !rules.isPrinted) context.note(remark === undefined ? line : `${line}; ${remark}`);
     return { atMs, agoMs: nowMs - atMs };
-  });
+  };
+  return new Option(`${flag} ${PLACEHOLDER}`, help).argParser((text) => byMeshTime(context, (ms) => read(text, ms)));
+}
+
+/** Reads a moment now, and reads it again if the command later learns that this machine's clock is wrong. */
+export function byMeshTime(context: CommandContext, read: (meshMs: number) => GivenMoment): GivenMoment {
+  const machineMs = PROCESS_CLOCK.wallMs();
+  let correctionMs = context.clockCorrectionMs;
+  let moment = read(machineMs + correctionMs);
+  const current = (): GivenMoment => {
+    if (correctionMs !== context.clockCorrectionMs) moment = read(machineMs + context.clockCorrectionMs);
+    correctionMs = context.clockCorrectionMs;
+    return moment;
+  };
+  return {
+    get atMs() {
+      return current().atMs;
+    },
+    get agoMs() {
+      return current().agoMs;
+    },
+  };
 }
 
 /**

@@ -7,7 +7,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { createSecureContext, type Server } from "node:tls";
 import { MeshError, type Problems } from "@meshwork/base";
-import { SecretFile } from "@meshwork/base/system";
+import { PROCESS_CLOCK, SecretFile } from "@meshwork/base/system";
 import { CLIENT_PROBLEMS } from "../problem-table.js";
 import { type CertificateDates, datesIn, problemOf } from "./certificate-dates.js";
 
@@ -52,7 +52,7 @@ export class Certificate {
 
   /** Throws like `read`. Returns a warning if the chain is not valid or expires soon. */
   check(): string | undefined {
-    return problemOf(this.#checkedDates(this.#readFiles()), Date.now())?.message;
+    return problemOf(this.#checkedDates(this.#readFiles()), PROCESS_CLOCK.wallMs())?.message;
   }
 
   #readFiles(): Pair {
@@ -92,7 +92,7 @@ export class Certificate {
     const subject = `${this.#option}-certificate`;
     const look = (): void => {
       try {
-        this.#renew(server);
+        this.#renew(server, problems.wallMs());
         this.#failedLooks = 0;
         problems.clear(CLIENT_PROBLEMS["certificate-not-loaded"], subject);
       } catch (error) {
@@ -100,7 +100,7 @@ export class Certificate {
         if (++this.#failedLooks > RENEWAL_LOOKS)
           problems.raise(CLIENT_PROBLEMS["certificate-not-loaded"], subject, message);
       }
-      const found = problemOf(this.#dates, Date.now());
+      const found = problemOf(this.#dates, problems.wallMs());
       for (const kind of ["certificate-expires", "certificate-invalid"] as const)
         if (kind === found?.kind) problems.raise(CLIENT_PROBLEMS[kind], subject, found.message);
         else problems.clear(CLIENT_PROBLEMS[kind], subject);
@@ -110,11 +110,11 @@ export class Certificate {
   }
 
   /** Throws if the files cannot be used. A chain that clients would refuse does not replace a valid chain. */
-  #renew(server: Pick<Server, "setSecureContext">): void {
+  #renew(server: Pick<Server, "setSecureContext">, nowMs: number): void {
     const pair = this.#readFiles();
     if (pair.cert === this.#served?.cert && pair.key === this.#served.key) return;
     const dates = this.#checkedDates(pair);
-    const [before, after] = [this.#dates, dates].map((chain) => problemOf(chain, Date.now()));
+    const [before, after] = [this.#dates, dates].map((chain) => problemOf(chain, nowMs));
     if (after?.kind === "certificate-invalid" && before?.kind !== after.kind) throw new Error(after.message);
     server.setSecureContext(pair);
     this.#served = pair;

@@ -1,7 +1,7 @@
 /** Lists and changes a node's clients for a console, and finds the addresses that a new client needs. */
 import { isIP } from "node:net";
 import { attempt, isLoopback, MeshError } from "@meshwork/base";
-import { advertisedAddresses, type ClientLogins, splitAddress } from "@meshwork/node/parts";
+import { advertisedAddresses, type ClientLogins, meshTimeAt, splitAddress } from "@meshwork/node/parts";
 import type { ClientAddress, ClientsRequest } from "@meshwork/protocol";
 import { Certificate, type TlsFiles } from "./certificate.js";
 import { addClient, expiryOf, hasExpired, listClients, removeClient } from "./clients-file.js";
@@ -29,7 +29,7 @@ export function answerClients(dataDir: string, request: ClientsRequest): object 
         throw invalid(
           `${name} has the right --${right}, which a console cannot give; run \`mesh client add ${name} --new-token\` on the node's machine`,
         );
-      if (hasExpired(known))
+      if (hasExpired(known, meshTimeAt(dataDir)))
         throw invalid(`the access of ${name} has expired at ${expiryOf(known)}; remove the client, and add it again`);
       // A new token must not extend the client's access.
       return { token: addClient(dataDir, name, {}, { renews: true, expiresAtMs: known.expiresAtMs }) };

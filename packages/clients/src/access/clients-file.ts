@@ -14,6 +14,7 @@ import { hash, randomBytes } from "node:crypto";
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { MeshError, TOKEN_PREFIX } from "@meshwork/base";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
 import { smallFileAt } from "@meshwork/log";
 import { listField, readPrivateJson } from "@meshwork/node/parts";
 import type { SharedProblems } from "../port-problems.js";
@@ -81,8 +82,8 @@ const UNTIL = /^until:(\d{1,15}):/;
 /** How long before a token expires the node starts to warn. It warns only about tokens that are in use. */
 const WARNING_MS = 7 * 86_400_000;
 
-export const hasExpired = ({ expiresAtMs }: Pick<Client, "expiresAtMs">): boolean =>
-  expiresAtMs !== undefined && expiresAtMs <= Date.now();
+export const hasExpired = ({ expiresAtMs }: Pick<Client, "expiresAtMs">, nowMs: number): boolean =>
+  expiresAtMs !== undefined && expiresAtMs <= nowMs;
 
 /** Formats a client's expiry as an ISO time. Call this only for a client that expires. */
 export const expiryOf = ({ expiresAtMs = 0 }: Pick<Client, "expiresAtMs">): string =>
@@ -198,6 +199,7 @@ function write(dataDir: string, clients: readonly Client[]): void {
 export class KnownClients {
   readonly #dataDir: string;
   readonly #problems: Pick<SharedProblems, "raise">;
+  readonly #wallMs: () => number;
   #byToken = new Map<string, Client>();
   #stamp: string | undefined;
   /** Whether the file was there at some look. */
@@ -207,7 +209,8 @@ export class KnownClients {
   #lookedAtMs = Number.NEGATIVE_INFINITY;
 
   /** While the file cannot be read, the cached clients remain valid. */
-  constructor(dataDir: string, problems: Pick<SharedProblems, "raise">) {
+  constructor(dataDir: string, problems: Pick<SharedProblems, "raise">, wallMs: () => number = PROCESS_CLOCK.wallMs) {
+    this.#wallMs = wallMs;
     this.#dataDir = dataDir;
     this.#problems = problems;
   }
@@ -216,13 +219,13 @@ export class KnownClients {
   isValid(client: Client): boolean {
     const { name, token, expiresAtMs } = client;
     if (expiresAtMs === undefined) return true;
-    const leftMs = expiresAtMs - Date.now();
+    const leftMs = expiresAtMs - this.#wallMs();
     if (leftMs > 0 && leftMs < WARNING_MS) {
       const renewal = `mesh client add ${name} --new-token --expires TIME`;
       const lasts = () => {
         this.#look();
         const current = this.#byToken.get(token);
-        return current?.expiresAtMs === expiresAtMs && !hasExpired(current);
+        return current?.expiresAtMs === expiresAtMs && !hasExpired(current, this.#wallMs());
       };
       this.#problems.raise(
         "token-expires",

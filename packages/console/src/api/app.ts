@@ -5,6 +5,7 @@
 import { OpenAPIHono, type z } from "@hono/zod-openapi";
 import { compress } from "hono/compress";
 import type { ContentfulStatusCode } from "hono/utils/http-status";
+import { REQUEST_TIME } from "../schemas/endpoint-parts.js";
 import { answerOf, ConsoleError, isInternal, MethodError } from "../schemas/errors.js";
 import { actionRoutes, profileRoutes } from "./action-routes.js";
 import { admissionRoutes } from "./admission-routes.js";
@@ -30,6 +31,7 @@ export function createApi(context: ApiContext, onInternal: (error: unknown) => v
     },
   });
   app.use(compress({ encoding: "gzip" }));
+  app.use((_, next) => REQUEST_TIME.run(context.model.clock.wallMs(), next));
   app.use(recordChanges(context));
   peopleRoutes(app, context);
   readRoutes(app, context);

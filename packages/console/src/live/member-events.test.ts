@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { processOf } from "../../test/fake-supervisor.js";
 import { EventLog } from "../history/event-log.js";
-import { systemClock } from "../ports/clock.js";
+import { clockOf } from "../ports/clock.js";
 import { VersionClock } from "../store/version-clock.js";
 import { ProcessEvents } from "./member-events.js";
 
 const one = processOf({ slot: "n1", name: "mesh1.broker.000001", pid: 11, state: "running" });
 
 test("reports the changes between two lists, and nothing for the first list", () => {
-  const log = new EventLog(new VersionClock(), systemClock);
+  const log = new EventLog(new VersionClock(), clockOf(undefined));
   const events = new ProcessEvents(log);
   const told = (...list: Parameters<ProcessEvents["listed"]>[0]) => {
     const before = log.size;

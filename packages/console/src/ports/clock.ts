@@ -1,3 +1,5 @@
+import { meshTimeOf } from "@meshwork/node/parts";
+
 /**
  * The console uses a monotonic clock for ages and timeouts, and the wall clock for display. Tests replace both with
  * fake clocks.
@@ -5,8 +7,11 @@
 export interface ConsoleClock {
   /** Monotonic milliseconds, on the same base as the node's `DirectoryEntry.receivedAtMs`. */
   nowMs(): number;
-  /** Milliseconds since the epoch. */
+  /** The mesh's time, in milliseconds since the epoch. */
   wallMs(): number;
 }
 
-export const systemClock: ConsoleClock = { nowMs: () => performance.now(), wallMs: () => Date.now() };
+export const clockOf = (node: object | undefined): ConsoleClock => ({
+  nowMs: () => performance.now(),
+  wallMs: () => meshTimeOf(node),
+});

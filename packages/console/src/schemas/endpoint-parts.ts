@@ -1,5 +1,6 @@
 /** Building blocks of the endpoint definitions: answers, bodies and error codes. */
 
+import { AsyncLocalStorage } from "node:async_hooks";
 import { createRoute, z } from "@hono/zod-openapi";
 import { type Misread, readQuantity, readQueryMoment } from "@meshwork/base";
 
@@ -64,13 +65,16 @@ function orWords<T extends z.ZodType>(number: T, read: (text: string) => number 
 /** A parameter in milliseconds that also takes a span such as `2h`. */
 export const spanParam = <T extends z.ZodType>(ms: T) => orWords(ms, (text) => readQuantity("ms", text));
 
+/** Holds the mesh's time at which the current request has arrived. All consoles of a process share the schemas. */
+export const REQUEST_TIME = new AsyncLocalStorage<number>();
+
 /**
  * A parameter in Unix milliseconds that also takes a moment such as `2026-12-22`. With `isFixed`, it refuses a moment
  * that depends on the present. With `isEnd`, a day means its last millisecond.
  */
 export const momentParam = <T extends z.ZodType>(ms: T, { isFixed = false, isEnd = false } = {}) =>
   orWords(ms, (text) => {
-    const moment = readQueryMoment(text, { nowMs: isFixed ? undefined : Date.now(), isEnd });
+    const moment = readQueryMoment(text, { nowMs: isFixed ? undefined : REQUEST_TIME.getStore(), isEnd });
     return "wanted" in moment ? moment : moment.atMs;
   });
 

@@ -3,6 +3,7 @@
  * `MAX_MESSAGES` rows, the oldest row is removed.
  */
 import { dropOldest } from "@meshwork/base";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
 import { parseName } from "@meshwork/protocol";
 import type { IntakeSpan } from "@meshwork/telemetry";
 import type { MessageView } from "../schemas/api-types.js";
@@ -104,7 +105,7 @@ export class MessageLog {
    * Adds a message span from the trace store. The sender's span and the receiver's span share one row, whose key is the
    * id of the sender's span.
    */
-  add(arrived: IntakeSpan, nowMs: number, wallMs = Date.now()): void {
+  add(arrived: IntakeSpan, nowMs: number, wallMs = PROCESS_CLOCK.wallMs()): void {
     const sent = arrived.name === SPAN_MESSAGE_SENT ? arrived : undefined;
     const received = sent === undefined ? arrived : undefined;
     const key = keyOf(arrived);

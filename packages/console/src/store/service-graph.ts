@@ -11,6 +11,7 @@
  * recently used one, because such edges go out of use whenever a node is replaced.
  */
 import { setNewest } from "@meshwork/base";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
 import { parseName } from "@meshwork/protocol";
 import type { IntakeSpan } from "@meshwork/telemetry";
 import type { NodeEdge, ServiceEdge, ServiceGraph, ServiceRef } from "../schemas/api-types.js";
@@ -141,7 +142,7 @@ export class ServiceGraphCounter {
    * Adds the caller's or the handler's span of a call. The trace store calls this method only once for each span.
    * `partner` is the span of the call's other end, and is passed only with whichever span arrives second.
    */
-  add(arrived: IntakeSpan, partner: IntakeSpan | undefined, nowMs: number, wallMs = Date.now()): void {
+  add(arrived: IntakeSpan, partner: IntakeSpan | undefined, nowMs: number, wallMs = PROCESS_CLOCK.wallMs()): void {
     const isClient = arrived.name === SPAN_MESSAGE_SENT;
     if (isClient) this.#clientSpans += 1;
     else this.#hear(meshOf(arrived));

@@ -1,6 +1,6 @@
 /** Reads one page of a topic's events: the newest events, or the first events after a time or a position. */
 import type { MeshNode, ReadTopicOptions, TopicEvent } from "@meshwork/node";
-import { INCLUDE_EXPIRED } from "@meshwork/node/parts";
+import { INCLUDE_EXPIRED, meshTimeOf } from "@meshwork/node/parts";
 import type { TopicRef } from "../ports/repairs.js";
 import { lookAt, READ_MS } from "./topic-reading.js";
 import { FoundEvents, MAX_EVENTS, type Matcher } from "./topic-search.js";
@@ -45,7 +45,7 @@ export async function newestEvents(
     const found = new FoundEvents();
     let expired = 0;
     const matches: Matcher = (event) => {
-      if (event.expires === undefined || event.expires > Date.now()) return request.matches(event);
+      if (event.expires === undefined || event.expires > meshTimeOf(node)) return request.matches(event);
       expired++;
       return false;
     };

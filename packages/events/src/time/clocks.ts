@@ -123,6 +123,7 @@ export class Clocks {
   tick(writtenBytes: number): void {
     const hasTraffic = writtenBytes !== this.#writtenBytes;
     this.#writtenBytes = writtenBytes;
+    this.#sites.forgetVisitors();
     this.#chooseKeepers(hasTraffic);
     this.retention.tick();
   }

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { VirtualMesh } from "../testing/virtual-mesh.js";
 import { judge } from "./judgement.js";
 import { MeshClock } from "./mesh-clock.js";
-import { restoreTime, storeTime } from "./time-file.js";
+import { peekCorrection, restoreTime, storeTime } from "./time-file.js";
 
 const HOUR_MS = 3_600_000;
 
@@ -36,8 +36,9 @@ test("a correction outlasts the process, but neither the boot nor a setting of t
     storeTime(folder, first, { provenAtMs: undefined, isFollowing: true, knowsRoster: false });
     Object.assign(state, { wallMs: 60_000, uptimeMs: 60_000 });
     expect([restored(start()), restored(start("second"))]).toEqual([HOUR_MS, false]);
+    expect(peekCorrection(folder, start())).toBe(HOUR_MS);
     state.wallMs += HOUR_MS;
-    expect(restored(start())).toBe(false);
+    expect([restored(start()), peekCorrection(folder, start())]).toEqual([false, 0]);
   }));
 
 test("a keeper without supporters corrects a proven time only as far as it can have drifted", () => {

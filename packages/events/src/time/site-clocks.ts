@@ -22,6 +22,7 @@ const PARALLEL_CALLS = 16;
 type Standing = "invalid" | "alone" | "supported";
 
 interface SiteClock {
+  readonly votes: boolean;
   aheadMs: number;
   voteMs: number | undefined;
   /** The keeper's standing in its last answer. Undefined once the node has been told to compare again. */
@@ -78,10 +79,10 @@ export class SiteClocks {
   }
 
   answer(id: string, question: Question): Omit<Answer, "trustedMs"> {
-    const { aheadMs } = question;
+    const { aheadMs, votes } = question;
     const machineMs = this.#host.time.machineMs();
     const isRecorded = Math.abs(question.machineMs - aheadMs - machineMs) <= CLOSE_MS;
-    const clock: SiteClock = { aheadMs, voteMs: voteOf(question, this.#clocks.get(id)), told: undefined };
+    const clock: SiteClock = { aheadMs, votes, voteMs: voteOf(question, this.#clocks.get(id)), told: undefined };
     if (isRecorded) {
       this.#clocks.delete(id);
       dropOldest(this.#clocks.set(id, clock), SITE_LIMITS.sites);
@@ -106,6 +107,11 @@ export class SiteClocks {
       if (clock.voteMs !== undefined) clock.voteMs -= jumpMs;
       clock.told = "outdated";
     }
+  }
+
+  /** Forgets the nodes of commands and other observers, which would otherwise displace the sites. */
+  forgetVisitors(): void {
+    for (const [id, { votes }] of this.#clocks) if (!votes && !this.isSite(id)) this.#clocks.delete(id);
   }
 
   /** Counts the votes, and applies rule 3. */

@@ -16,6 +16,19 @@ const fileIn = (dataDir: Folder): SmallFile => new SmallFile(dataDir, "mesh-time
 
 const bootedAtMs = (time: MeshClock): number => Math.round(time.machineMs() - time.sinceBootMs());
 
+/** Whether the machine's clock has kept its distance from the uptime since the file was written. */
+const isUnmoved = (stored: object, time: MeshClock): boolean =>
+  Math.abs((numbersIn(stored).bootMs ?? Number.NaN) - bootedAtMs(time)) < JUMP_MS;
+
+/** Returns the correction of the node that runs in this directory, for another process on the same machine. */
+export function peekCorrection(dataDir: Folder, time: MeshClock): number {
+  try {
+    return fileIn(dataDir).peek((stored) => isUnmoved(stored, time) && numbersIn(stored).correctionMs) || 0;
+  } catch {
+    return 0;
+  }
+}
+
 /**
  * Confirms the stored time, unless the machine has booted or its clock has been set since. Returns undefined if the node
  * has never compared its clock.
@@ -23,8 +36,8 @@ const bootedAtMs = (time: MeshClock): number => Math.round(time.machineMs() - ti
 export function restoreTime(dataDir: Folder, time: MeshClock): TimeFacts | undefined {
   const stored = readCache(fileIn(dataDir), (content) => content);
   if (stored === undefined) return undefined;
-  const { correctionMs, provenAtMs, bootMs = Number.NaN } = numbersIn(stored);
-  const holds = stored.bootId === time.bootId && Math.abs(bootMs - bootedAtMs(time)) < JUMP_MS;
+  const { correctionMs, provenAtMs } = numbersIn(stored);
+  const holds = stored.bootId === time.bootId && isUnmoved(stored, time);
   if (holds) time.set(correctionMs);
   return {
     provenAtMs: holds ? provenAtMs : undefined,

@@ -44,7 +44,7 @@ export function admissionControl(
       checkWhole("uses", uses, MAX_USES);
       checkWhole("forMs", forMs, MAX_FOR_MS);
       const role: PassRole = observer ? "observer" : "member";
-      const nowMs = Date.now();
+      const nowMs = parts.time.wallMs();
       const terms = { mesh, role, type, label, uses, expiresAtMs: nowMs + forMs };
       const secret = createInvitation(options.dataDir, terms, nowMs);
       return formatTicket({

@@ -1,4 +1,5 @@
 import type { Problems } from "@meshwork/base";
+import type { MeshClock } from "@meshwork/events";
 import type { Hello, Pass, Seed } from "@meshwork/protocol";
 import type { Transport } from "@meshwork/transport";
 import type { Swarm } from "../config/meshes.js";
@@ -13,6 +14,7 @@ import type { MeshAdmissions } from "./mesh-admissions.js";
 export interface AdmissionParts {
   readonly name: string;
   readonly problems: Problems;
+  readonly time: MeshClock;
   readonly options: ResolvedOptions;
   readonly identity: Identity;
   /** The meshes that this node takes part in, starting with its own mesh. */

@@ -5,6 +5,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { MeshError } from "@meshwork/base";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
 import { smallFileAt } from "@meshwork/log";
 import {
   type Charter,
@@ -96,7 +97,15 @@ export class Authority {
 
   #issue(holder: PassHolder, role: PassRole, types: readonly string[], isOperator?: boolean): Uint8Array {
     const root = this.root.slice(0, KEY_PREFIX_DIGITS);
-    const pass = { role, types, season: 0, issuer: root, root, issuedAtS: Math.floor(Date.now() / 1_000), isOperator };
+    const pass = {
+      role,
+      types,
+      season: 0,
+      issuer: root,
+      root,
+      issuedAtS: Math.floor(PROCESS_CLOCK.wallMs() / 1_000),
+      isOperator,
+    };
     return signPass(pass, holder, (message) => this.sign(message)).bytes;
   }
 

@@ -46,7 +46,7 @@ export const REMOVED_NODE = "the authority removed this node; start with a new i
 const refusal = (why: string) => encodeRedeemAnswer({ kind: "refused", why });
 
 function answer(
-  { name: issuerName, admissions, identity, options, onAdmitted }: AdmissionParts,
+  { name: issuerName, admissions, identity, options, time, onAdmitted }: AdmissionParts,
   seedsOf: (mesh: string) => readonly string[],
   id: string,
   { mesh, type, secret }: RedeemRequest,
@@ -60,7 +60,7 @@ function answer(
     return { kind: "refused", why: `${issuerName} may not invite nodes to ${mesh}` };
   if (admission.isRevoked(id)) return { kind: "refused", why: REMOVED_NODE };
   const name = nodeName(mesh, type, id);
-  const used = useInvitation(dataDir, secret, { id, mesh, type, name }, Date.now(), (user) =>
+  const used = useInvitation(dataDir, secret, { id, mesh, type, name }, time.wallMs(), (user) =>
     admission.isRevoked(user),
   );
   if (!used.ok) return { kind: "refused", why: used.why };
@@ -74,7 +74,7 @@ function answer(
     season: 0,
     issuer,
     root,
-    issuedAtS: Math.floor(Date.now() / 1_000),
+    issuedAtS: Math.floor(time.wallMs() / 1_000),
   };
   log("info", issuerName, () => `${name} was admitted`);
   if (role === "member" && mesh === options.mesh && type !== OPERATOR_TYPE) onAdmitted({ id, type, label, pass });

@@ -7,6 +7,7 @@
  */
 import { createHash } from "node:crypto";
 import { nodeIdToBytes } from "@meshwork/base";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
 import { Client, type DhtValue } from "bittorrent-dht";
 import type { Discovery, Reach } from "./discovery.js";
 import { type NodeKey, readPacket, signPacket } from "./signed-packet.js";
@@ -52,7 +53,7 @@ export class DhtDiscovery implements Discovery {
 
   publish(reach: Reach): Promise<void> {
     const { id, sign } = this.#options;
-    const { signature, time, message } = signPacket(id, reach, Date.now() * 1_000, sign);
+    const { signature, time, message } = signPacket(id, reach, PROCESS_CLOCK.wallMs() * 1_000, sign);
     const value = {
       k: Buffer.from(nodeIdToBytes(id)),
       seq: time,

@@ -5,6 +5,7 @@
  * `NodeDiscovery` owns this object. A request is aborted after `REQUEST_MS`, or when `close` is called.
  */
 import { timeLimit } from "@meshwork/base";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
 import { requestWeb, type WebAnswer } from "../network/web-request.js";
 import { zBase32Id } from "./base32.js";
 import type { Discovery, Reach } from "./discovery.js";
@@ -48,7 +49,7 @@ export class PkarrDiscovery implements Discovery {
     const { id, sign } = this.#options;
     // Give each signed packet of addresses a later timestamp than the previous packet, because the discovery server
     // would otherwise ignore it.
-    this.#lastTime = Math.max(Date.now() * 1_000, this.#lastTime + 1);
+    this.#lastTime = Math.max(PROCESS_CLOCK.wallMs() * 1_000, this.#lastTime + 1);
     const body = payloadOf(signPacket(id, reach, this.#lastTime, sign));
     const answer = await this.#request(id, { body });
     if (!answer.ok) throw new Error(`${this.#options.url} answered ${answer.status}`);

@@ -2,12 +2,13 @@
 import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { uptime } from "node:os";
-import { type HostClock, MeshClock } from "@meshwork/events";
-import { REAL_CLOCK } from "@meshwork/log";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
+import { type HostClock, MeshClock, peekCorrection } from "@meshwork/events";
+import { NodeFolder, REAL_CLOCK } from "@meshwork/log";
 
 export const MACHINE_CLOCK: Omit<HostClock, "wallMs"> = {
   ...REAL_CLOCK,
-  machineMs: () => Date.now(),
+  machineMs: PROCESS_CLOCK.wallMs,
   inBackground: (ms, run) => {
     const timer = setTimeout(run, ms).unref();
     return () => clearTimeout(timer);
@@ -19,6 +20,12 @@ export const hostClockOf = ({ wallMs }: MeshClock): HostClock => ({ ...MACHINE_C
 
 export const createMeshClock = (): MeshClock =>
   new MeshClock({ wallMs: MACHINE_CLOCK.machineMs, nowMs: REAL_CLOCK.nowMs, ...bootOfMachine() });
+
+/** Returns the mesh's time as the node in this directory knows it, without asking that node. */
+export function meshTimeAt(dataDir: string): number {
+  const time = createMeshClock();
+  return time.machineMs() + peekCorrection(new NodeFolder(dataDir), time);
+}
 
 function bootOfMachine(): { readonly bootId: string; readonly uptimeMs: () => number } {
   const uptimeMs = () => uptime() * 1_000;

@@ -16,7 +16,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { isNodeId, MeshError } from "@meshwork/base";
-import { processProblems } from "@meshwork/base/system";
+import { PROCESS_CLOCK, processProblems } from "@meshwork/base/system";
 import { decodeChecked, type SmallFile, smallFileAt } from "@meshwork/log";
 import { NODE_PROBLEMS } from "../problem-table.js";
 import { SOCKETS_FILE } from "./last-sockets.js";
@@ -110,7 +110,7 @@ function mountedKey(dataDir: string, keyFile: string): StoredIdentity {
     file: generationFile(dataDir),
     secretKey,
     minted: false,
-    generation: last?.id === id ? last.generation + 1 : Math.floor(Date.now() / 1_000),
+    generation: last?.id === id ? last.generation + 1 : Math.floor(PROCESS_CLOCK.wallMs() / 1_000),
     checkFile: () => {},
     contentOf: (generation) => ({ version: 1, id, generation }),
   };

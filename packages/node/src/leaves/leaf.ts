@@ -8,6 +8,7 @@
  */
 
 import { MeshError, type ProblemKind } from "@meshwork/base";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
 import { textOf } from "@meshwork/events/values";
 import type { Folder } from "@meshwork/log";
 import {
@@ -100,7 +101,7 @@ export class Leaf {
     this.#withFile(() => this.#file.restore(this.#choice));
     const hasRunBefore = this.#choice.ids.length > 0;
     if (hasRunBefore)
-      this.#crossCheckAtMs = performance.now() + crossCheckDelayMs(this.#file.crossCheckedAtMs, Date.now());
+      this.#crossCheckAtMs = performance.now() + crossCheckDelayMs(this.#file.crossCheckedAtMs, PROCESS_CLOCK.wallMs());
     this.join(seeds);
     void this.#disk.watch();
     this.#problems.watch(() => this.visitAgain());
@@ -243,7 +244,7 @@ export class Leaf {
       const welcome = await this.#welcomeOf(id, false).catch(() => undefined);
       if (welcome === undefined || this.#isStopped) continue;
       this.#crossCheckAtMs = performance.now() + CROSS_CHECK_MS;
-      this.#file.crossCheckedAtMs = Date.now();
+      this.#file.crossCheckedAtMs = PROCESS_CLOCK.wallMs();
       return this.#withFile(() => this.#file.save(this.#choice));
     }
   }

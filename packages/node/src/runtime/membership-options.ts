@@ -3,6 +3,7 @@
  * other meshes.
  */
 import { MeshError } from "@meshwork/base";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
 import type { MembershipOptions, RecordDescription } from "@meshwork/protocol";
 import { VERSION } from "../api/version.js";
 import type { Swarm } from "../config/meshes.js";
@@ -75,7 +76,7 @@ function ownDescription(
   labels: OwnLabels,
   member: MemberState,
 ): () => RecordDescription {
-  const startedAtMs = Date.now();
+  const startedAtMs = PROCESS_CLOCK.wallMs();
   const credential = admissions.passOf(options.mesh);
   const compacts = [...options.keep].flatMap(([name, { compact }]) => (compact ? name : []));
   return () => {

@@ -4,6 +4,7 @@ import { acceptTopicLoss, askForStatus, storedConsumers } from "@meshwork/events
 import { writerOf } from "@meshwork/log";
 import { keepsTopic } from "@meshwork/protocol";
 import type { AcceptedLoss } from "../api/types.js";
+import { meshTimeOf } from "../values/mesh-time.js";
 import { changeGroup } from "./group-changes.js";
 import { membersToAsk, missedCounterOf, type TopicAt, untilKept } from "./keepers.js";
 
@@ -44,7 +45,7 @@ export async function acceptLoss(at: TopicAt): Promise<AcceptedLoss> {
  * for them again. Only the roster knows such nodes, so a mesh without a roster is not checked.
  */
 async function checkNoCopyIsOff({ node, mesh, topic }: TopicAt): Promise<void> {
-  const answer = await node.sites.completeness(topic, { mesh, until: Date.now() - 1 }).catch(() => undefined);
+  const answer = await node.sites.completeness(topic, { mesh, until: meshTimeOf(node) - 1 }).catch(() => undefined);
   const holders = (answer?.losses ?? []).flatMap(({ state, mayHave }) => (state === "waiting" ? mayHave : []));
   if (holders.length === 0) return;
   const who = listed([...new Set(holders.map(siteTitle))], 1);

@@ -7,6 +7,7 @@ import { processProblems } from "@meshwork/base/system";
 import { describe } from "@meshwork/events/values";
 import type { FailedChoice, TopicControl } from "../api/types.js";
 import { NODE_PROBLEMS } from "../problem-table.js";
+import { meshTimeOf } from "../values/mesh-time.js";
 import { completenessOf, untilComplete } from "./delivery.js";
 import { notKept, refusal, type TopicAt } from "./keepers.js";
 import { acceptLoss } from "./losses.js";
@@ -40,7 +41,7 @@ export function topicControl(topic: TopicAt, checkOpen: () => void = () => {}): 
       const repair = { action: "rewind", name, sinceMs } as const;
       const consumer = await consumerFor(at(), repair);
       await applyRepair(topic, consumer, repair);
-      const warnings = rewindWarnings(consumer, sinceMs, Date.now());
+      const warnings = rewindWarnings(consumer, sinceMs, meshTimeOf(topic.node));
       for (const { code, message } of warnings) {
         const warning = new MeshError("MESH_E_BAD_OPTION", message, { summary: `a rewind in ${topic.topic}` });
         processProblems.raise(NODE_PROBLEMS["doubtful-rewind"], `${code} ${topic.topic} ${name} ${sinceMs}`, warning);

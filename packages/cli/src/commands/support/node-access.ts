@@ -4,7 +4,7 @@
  * starts a temporary node instead.
  */
 import type { MeshNode } from "@meshwork/node";
-import { runtimeOf } from "@meshwork/node/parts";
+import { clockCorrectionOf, runtimeOf } from "@meshwork/node/parts";
 import { parseTicket } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { authorityHere, openAuthority } from "../../authority/find-authority.js";
@@ -50,14 +50,19 @@ async function meshOfConsole(io: Io, flags: MeshFlags): Promise<string | undefin
  * that node a member of this type.
  */
 export async function useNode<T>(
-  { io, node: beside }: CommandContext,
+  context: CommandContext,
   flags: NodeFlags,
   work: (node: MeshNode, mesh: string) => Promise<T>,
   memberType?: string,
 ): Promise<T> {
+  const { io, node: beside } = context;
   if (beside !== undefined) return work(beside, flags.mesh ?? beside.mesh);
   const entry = await entryOf(io, flags);
-  return asTemporaryNode({ ...entry, memberType }, (node) => work(node, entry.mesh));
+  return asTemporaryNode({ ...entry, memberType }, async (node) => {
+    await runtimeOf(node).events.clocksCompared();
+    context.clockCorrectionMs = clockCorrectionOf(node);
+    return work(node, entry.mesh);
+  });
 }
 
 /** Finds out how a command can join its mesh without a running node. Throws MESH_E_USAGE if it cannot. */

@@ -3,7 +3,7 @@
 import { MeshError, nearestWord } from "@meshwork/base";
 import { checkedLabels } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
-import { knownMembers, untilKept } from "@meshwork/node/parts";
+import { knownMembers, meshTimeOf, untilKept } from "@meshwork/node/parts";
 import { encodeEvent, encodeTopicAppend, keepsTopic, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import type { GivenMoment } from "../../terminal/moment-option.js";
 
@@ -33,7 +33,7 @@ export async function appendAtKeeper(
 ): Promise<void> {
   await untilKept(node, mesh, topic);
   const options = { key, expiresMs, ...delayOf(flags) };
-  const labels = checkedLabels({ wallMs: Date.now }, options);
+  const labels = checkedLabels({ wallMs: () => meshTimeOf(node) }, options);
   const all = node.directory.entries({ mesh }).filter(({ record }) => keepsTopic(record.keeps, topic));
   // A keeper of an earlier version would drop the delay. If there is one, this node's own `append` refuses or warns.
   const keepers = labels.notBeforeMs === undefined || all.every(({ record }) => record.holdsDelays) ? all : [];
