@@ -29,7 +29,7 @@ const REMEMBERED = 3;
  * and batches.
  */
 const COUNTS =
-  /^(telemetryRefused|broadcastsRejected|problems|(mqtt|kafka)Refusals|kafkaTopicUsers|kafka(FetchCache|Ledger)Bytes|mqttClientsLeft|httpAppended|groupsKnown|topicIndexBytes|timeAccounts|receivedIds|cached(Bytes|Messages)|roster(Sites|Bytes|Changes|Answers|EmptyAnswers))$/;
+  /^(telemetryRefused|broadcastsRejected|problems|(mqtt|kafka)Refusals|kafkaTopicUsers|kafka(FetchCache|Ledger)Bytes|mqttClientsLeft|httpAppended|groupsKnown|topicIndexBytes|timeAccounts|siteClocks|receivedIds|cached(Bytes|Messages)|roster(Sites|Bytes|Changes|Answers|EmptyAnswers))$/;
 
 interface RowBasis {
   /**

@@ -404,7 +404,13 @@ export const PEER_ROWS: readonly Row[] = [
   operation(TOPIC.time, "member", () => ({
     "a vote that changes each time": (n) => {
       const aheadMs = (n % 2) * 3_600_000;
-      return JSON.stringify({ machineMs: Date.now() + aheadMs, aheadMs, votes: true, isConfirmed: true });
+      return JSON.stringify({
+        machineMs: Date.now() + aheadMs,
+        aheadMs,
+        generation: 2 ** 40,
+        votes: true,
+        isConfirmed: true,
+      });
     },
     "calls to compare again": "",
   })),

@@ -198,3 +198,11 @@ scenario("an MQTT hub is not a keeper of time, even in a mesh without a roster",
   expect(errors(await boot("till", -HOUR_MS))).toEqual([-3_600]);
   expect(errors(await boot("office", 0, { keep: ["sales"] }), hub)).toEqual([0, 0]);
 });
+
+scenario("all keepers name a leaf's wrong clock, until the leaf boots with the right time", async ({ boot }) => {
+  const keepers = [await boot("office", 0, OFFICE), await boot("depot", 0, OFFICE)];
+  await boot("truck", HOUR_MS, { leaf: {} });
+  expect(problemsOf(...keepers)).toEqual(["office site-clock-differs truck", "depot site-clock-differs truck"]);
+  await boot("truck", 0);
+  expect(problemsOf(...keepers)).toEqual([]);
+});

@@ -17,6 +17,8 @@ export interface Question {
   readonly machineMs: number;
   /** How far the asker believes its clock to be ahead. Only the asker can allow for the round trip. */
   readonly aheadMs: number;
+  /** The generation of the asker's record, which grows with each start. */
+  readonly generation: number;
   readonly votes: boolean;
   readonly isConfirmed: boolean;
 }
@@ -45,18 +47,19 @@ function decode<T>(body: Uint8Array, numbers: readonly (keyof T)[], flags: reado
 }
 
 export const decodeQuestion = (body: Uint8Array): Question =>
-  decode<Question>(body, ["machineMs", "aheadMs"], ["votes", "isConfirmed"]);
+  decode<Question>(body, ["machineMs", "aheadMs", "generation"], ["votes", "isConfirmed"]);
 
 /** Measures a keeper's clock. This takes one request if both clocks show the same time. */
 export async function askTime(
-  { time, network }: Pick<EventsHost, "time" | "network">,
+  { time, network, members, self }: EventsHost,
   keeper: string,
   votes: boolean,
 ): Promise<Offer & Pick<Answer, "trustedMs">> {
   const { isConfirmed } = time;
+  const generation = members.byId(self.id)?.record.generation ?? 0;
   for (let attempt = 1, ownAheadMs = 0; ; attempt++) {
     const sentAtMs = time.sinceBootMs();
-    const question = encode({ machineMs: time.machineMs(), aheadMs: ownAheadMs, votes, isConfirmed });
+    const question = encode({ machineMs: time.machineMs(), aheadMs: ownAheadMs, generation, votes, isConfirmed });
     const body = await network.request(keeper, TOPIC_OPERATIONS.time, question, ANSWER_MS);
     const answer = decode<Answer>(body, ["machineMs", "supporters", "trustedMs"], ["isValid", "isRecorded"]);
     const { machineMs, supporters, trustedMs, isRecorded } = answer;

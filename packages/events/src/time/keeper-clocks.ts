@@ -93,7 +93,7 @@ export class KeeperClocks {
       const last = this.#lastWith(keeper);
       const isFurther = isLeaf && at > 0;
       // A further keeper that has seen a difference must also learn of its end.
-      if (isFurther && !this.#lastWith(this.keepers[0]!)?.retries && !(last?.offer && last.retries)) continue;
+      if (isFurther && !this.#lastWith(this.keepers[0]!)?.retries && !last?.retries) continue;
       const mayRepeat = !isLeaf || hasTraffic || (last?.offer === undefined && !isFurther);
       if (last === undefined || (!last.isRunning && (last.isOutdated || (mayRepeat && nowMs >= last.dueAtMs))))
         void this.#compare(keeper, last, !isFurther && this.#votesAt(keeper));

@@ -22,6 +22,7 @@ const PARALLEL_CALLS = 16;
 type Standing = "invalid" | "alone" | "supported";
 
 interface SiteClock {
+  readonly generation: number;
   readonly votes: boolean;
   aheadMs: number;
   voteMs: number | undefined;
@@ -73,16 +74,24 @@ export class SiteClocks {
     return entry?.mesh === this.#host.self.mesh && entry.record.tags?.[SITE_TAG.temporary] === undefined;
   }
 
-  /** Returns how far a present site's clock is ahead of this machine's clock. */
+  /** Returns how far a present site's clock is ahead of this machine's clock, unless the site has restarted since. */
   aheadMsOf(id: string): number | undefined {
-    return this.isSite(id) ? this.#clocks.get(id)?.aheadMs : undefined;
+    const clock = this.#clocks.get(id);
+    const isCurrent = clock && this.isSite(id) && this.#host.members.byId(id)!.record.generation <= clock.generation;
+    return isCurrent ? clock.aheadMs : undefined;
   }
 
   answer(id: string, question: Question): Omit<Answer, "trustedMs"> {
-    const { aheadMs, votes } = question;
+    const { aheadMs, generation, votes } = question;
     const machineMs = this.#host.time.machineMs();
     const isRecorded = Math.abs(question.machineMs - aheadMs - machineMs) <= CLOSE_MS;
-    const clock: SiteClock = { aheadMs, votes, voteMs: voteOf(question, this.#clocks.get(id)), told: undefined };
+    const clock: SiteClock = {
+      aheadMs,
+      generation,
+      votes,
+      voteMs: voteOf(question, this.#clocks.get(id)),
+      told: undefined,
+    };
     if (isRecorded) {
       this.#clocks.delete(id);
       dropOldest(this.#clocks.set(id, clock), SITE_LIMITS.sites);
@@ -96,7 +105,7 @@ export class SiteClocks {
   #tallyWith(asker?: string): Tally {
     const votesMs: number[] = [];
     for (const [id, { voteMs }] of this.#clocks)
-      if (voteMs !== undefined && (id === asker || this.isSite(id))) votesMs.push(voteMs);
+      if (voteMs !== undefined && (id === asker || this.aheadMsOf(id) !== undefined)) votesMs.push(voteMs);
     return tallyOf(votesMs);
   }
 
