@@ -1,9 +1,9 @@
-/** A till whose whole process believes that it is 1970, down to its native code. */
+/** A till whose whole process has a wrong clock, down to its native code. */
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parquetReadObjects } from "hyparquet";
-import { expect, test } from "vitest";
+import { expect, type TestContext, test } from "vitest";
 import { kcatProgram } from "../../scripts/lib/kafka-programs.mjs";
 import { freePort } from "../kit/free-port.mjs";
 import { MESH_BIN } from "../kit/mesh-command.mjs";
@@ -12,15 +12,20 @@ import { numbered, Site } from "./site.js";
 
 /** A comparison of clocks is only as exact as its round trip, which can be slow on a busy machine. */
 const MARGIN_MS = 2_000;
+const LOCAL = ["--bind", "127.0.0.1:0"];
 
-test("a till boots in 1970 and sells offline, and each sale is in its day's read, in Parquet and at the Kafka port", async (context) => {
+function fakeTimeLibrary(context: TestContext): string {
   // The command `faketime` passes no signals on, so the till gets its library directly.
   const library = spawnSync("faketime", ["-m", "now", "printenv", "LD_PRELOAD"], { encoding: "utf8" }).stdout?.trim();
   if (!library) context.skip("faketime was not found (apt-get install faketime)");
+  return library;
+}
+
+test("a till boots in 1970 and sells offline, and each sale is in its day's read, in Parquet and at the Kafka port", async (context) => {
+  const library = fakeTimeLibrary(context);
   needs(context, kcatProgram);
   const [till, office, port] = [await Site.create(), await Site.create(), await freePort()];
-  const local = ["--bind", "127.0.0.1:0"];
-  const seed = await till.start([...local, "--http", `${port}`], {
+  const seed = await till.start([...LOCAL, "--http", `${port}`], {
     LD_PRELOAD: library,
     FAKETIME: "@1970-01-02 00:00:00",
   });
@@ -39,7 +44,7 @@ test("a till boots in 1970 and sells offline, and each sale is in its day's read
   const isTrue = (timeMs: number) => sinceMs <= timeMs && timeMs <= untilMs;
   const [since, until] = [new Date(sinceMs).toISOString(), new Date(untilMs).toISOString()];
 
-  await office.start([...local, "--keep", "*", "--seed", seed]);
+  await office.start([...LOCAL, "--keep", "*", "--seed", seed]);
   expect(await office.mesh("complete", "sales", "--until", until, "--wait")).toEqual(["1 of 1 writer complete"]);
   const records = await office.kcat("-C", "-q", "-t", "sales", "-c", "20", "-f", "%T %s\n").finish();
   expect(records.filter((line) => isTrue(Number.parseInt(line, 10))).map((line) => line.split(" ")[1])).toEqual(sales);
@@ -62,4 +67,24 @@ test("a till boots in 1970 and sells offline, and each sale is in its day's read
         found.push(`${body ?? body_bytes}`);
   }
   expect(found).toEqual(sales);
+});
+
+test("the command and HTTP name a till whose sale has no known time", async (context) => {
+  const library = fakeTimeLibrary(context);
+  const [till, office, port] = [await Site.create(), await Site.create(), await freePort()];
+  await till.start([...LOCAL, "--http", `${port}`], { LD_PRELOAD: library, FAKETIME: "-12h" });
+  const [token] = await till.mesh("client", "add", "till", "--append", "sales", "--manage", "sales");
+  const [url, headers] = [`http://127.0.0.1:${port}/topics/sales`, { authorization: `Bearer ${token}` }];
+  await fetch(url, { method: "POST", body: "sale", headers });
+  await till.node.stop("SIGKILL");
+  const seed = await office.start([...LOCAL, "--keep", "*"]);
+  await till.start([...LOCAL, "--http", `${port}`, "--seed", seed], { LD_PRELOAD: library, FAKETIME: "-13h" });
+  const [, name] = await till.node.printed(/^name +(\S+)/m);
+
+  expect((await office.mesh("complete", "sales", "--wait"))[1]).toContain(
+    `${name} wrote 1 event while its clock was wrong`,
+  );
+  const answer = { isComplete: true, undated: [{ name, events: 1 }] };
+  expect(JSON.parse((await office.mesh("complete", "sales", "--wait", "--json")).join(""))).toMatchObject(answer);
+  expect(await (await fetch(`${url}/completeness?until=now&wait=1m`, { headers })).json()).toMatchObject(answer);
 });
