@@ -83,7 +83,7 @@ export interface AppendOptions {
    */
   readonly idempotencyKey?: string | undefined;
   /**
-   * Groups hold the event back for this long, counted by this node's clock. Other events of its key do not wait, and
+   * Groups hold the event back for this long. Other events of its key do not wait, and
    * readers get it at once. Default: no delay.
    */
   readonly delayMs?: number | undefined;
@@ -131,11 +131,11 @@ export interface ReadTopicOptions {
    * call. Default: all events.
    */
   readonly last?: number | undefined;
-  /** The read skips events from before this time, by the clocks of their writers. Default: none. */
+  /** The read skips events from before this time. Default: none. */
   // biome-ignore lint/style/noRestrictedGlobals: the type reads no clock
   readonly since?: Date | number | undefined;
   /**
-   * The read skips events from after this time, by the clocks of their writers, and is not live. The `position` of an
+   * The read skips events from after this time, and is not live. The `position` of an
    * event does not cover the skipped events, so a later read with `after` gets them. This option does not go with
    * `last` or `reader`. Default: none.
    */
@@ -193,7 +193,7 @@ export interface TopicEvent<T = unknown> extends Content<T> {
   readonly n: number;
   /** The unique id of the event. Use it to recognise an event that you have already processed. */
   readonly id: string;
-  /** The Unix time in ms at which the event was appended, by the writer's clock. */
+  /** The Unix time in ms at which the event was appended, by the mesh's time. */
   readonly time: number;
   /** The Unix time in ms from which consumers skip the event. It is undefined if the event never expires. */
   readonly expires: number | undefined;
@@ -428,7 +428,7 @@ export interface WorkEvent<T = unknown> extends Content<T> {
   readonly n: number;
   /** The unique id of the event. It is the same in each attempt, so you can use it as an idempotency key. */
   readonly id: string;
-  /** The Unix time in ms at which the event was appended, by the writer's clock. */
+  /** The Unix time in ms at which the event was appended, by the mesh's time. */
   readonly time: number;
   /** The Unix time in ms from which the group skips the event. It is undefined if the event never expires. */
   readonly expires: number | undefined;

@@ -91,6 +91,6 @@ export const COMPLETE: Guarantee<Readonly<Record<"isResolved" | "isCounted" | "w
   excuses: [
     { exception: "complete/unresolved-append", applies: ({ isResolved }) => !isResolved },
     { exception: "complete/undeclared-site", applies: ({ isCounted }) => !isCounted },
-    { exception: "complete/clock", applies: ({ wasSetBack }) => wasSetBack },
+    { exception: "true-time/unnoticed", applies: ({ wasSetBack }) => wasSetBack },
   ],
 };
