@@ -5,7 +5,7 @@
  * that lists all events it has of the topic, and with no time.
  */
 
-import { MeshError } from "@meshwork/base";
+import { attempt, MeshError } from "@meshwork/base";
 import { gateOf, Position, positionToText, writerOf } from "@meshwork/log";
 import { encodeTopicStatusRequest, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { LOG_END } from "../topics/losses/messages.js";
@@ -36,6 +36,17 @@ export interface LogEnd {
  * topic, so this function uses the size limit for an empty topic.
  */
 export const endIn = (text: string): Position => gateOf({ seen: new Position(), deleted: new Position() }).admit(text);
+
+/** Joins two reports of undated events, because a writer that was restored from a backup has forgotten some. */
+export function allUndated(latest: string | undefined, earlier: string | undefined): string | undefined {
+  if (latest === undefined || earlier === undefined || latest === earlier) return latest ?? earlier;
+  const joined = attempt(() => {
+    const all = endIn(latest);
+    all.merge(endIn(earlier));
+    return positionToText(all);
+  });
+  return undatedIn(joined) ?? latest;
+}
 
 /**
  * Asks a writer, which may be this node, where its log ends. The watermark uses the earlier of the writer's and the

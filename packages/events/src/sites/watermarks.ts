@@ -21,7 +21,7 @@ import { type Hold, type MeshError, type Share, setNewest, sleep, within } from 
 import { type Position, positionToText, writerOf } from "@meshwork/log";
 import type { Topics } from "../topics/topics.js";
 import { storedEventsOf } from "./holdings.js";
-import { askLogEnd, type LogEnd } from "./log-end.js";
+import { allUndated, askLogEnd, type LogEnd } from "./log-end.js";
 import { MAX_AHEAD_MS, type RosterRecord, type Watermark } from "./records.js";
 import type { RosterStore } from "./roster-store.js";
 
@@ -307,7 +307,7 @@ export class Watermarks {
       settled.set(heard, heard.waiting.slice(0, reached + 1));
       if (reached < 0 ? known !== undefined : untilMs < (known?.untilMs ?? 0)) continue;
       const times = reached < 0 ? { untilMs: 0 } : { untilMs, stoppedMs: isLast ? askedMs : undefined };
-      heard.mark = { ...times, end: positionToText(end), undated: undated ?? known?.undated };
+      heard.mark = { ...times, end: positionToText(end), undated: allUndated(undated, known?.undated) };
       records.push({ kind: "mark", site, topic, value: heard.mark });
     }
     try {

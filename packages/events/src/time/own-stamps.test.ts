@@ -109,6 +109,19 @@ test("undated events are deleted in due course, and are then no longer counted",
     expect([Math.min(...(await errorsAt(office))) >= 0, (await ask()).undated]).toEqual([true, undefined]);
   }));
 
+test("the keeper goes on counting undated events that their writer has forgotten", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { machine, boot, sell, connect } = shop(mesh, UNSET);
+    for (const sales of [3, 6, 9]) {
+      await sell();
+      boot(0);
+      expect(await connect()).toEqual({ sales, right: 0, undated: sales });
+      mesh.split("till");
+      if (sales === 6) machine.drive.textsAt(folderOfTopic("sales")).delete("stamps");
+      boot(UNSET);
+    }
+  }));
+
 test("a right clock rewrites nothing", () =>
   VirtualMesh.test(async (mesh) => {
     const { machine, sell, connect } = shop(mesh, 0);
@@ -118,11 +131,15 @@ test("a right clock rewrites nothing", () =>
     expect([await connect(), disk.writes]).toEqual([{ sales: 3, right: 3, undated: 0 }, writes]);
   }));
 
-test("a full disk holds no sale back", () =>
+test("a full disk holds no sale back, and the next process still counts the sales", () =>
   VirtualMesh.test(async (mesh) => {
     const { machine, sell, connect } = shop(mesh, UNSET);
     await sell();
     machine.drive.setFull(true);
+    machine.node!.host.time.onChange(() => mesh.clock.after(100, () => machine.node!.crash()));
+    mesh.heal();
+    await mesh.until(() => !machine.isRunning);
+    mesh.start("till");
     expect(await connect()).toEqual({ sales: 3, right: 0, undated: 3 });
   }));
 

@@ -6,6 +6,9 @@ import { attempt } from "@meshwork/base";
 import { type Folder, SmallFile } from "@meshwork/log";
 import type { StampRun } from "./stamp-runs.js";
 
+/** A file that cannot be updated gets this name, which needs no free space. Its events may have been sent since. */
+const OUTDATED = "stamps.outdated";
+
 export interface StoredStamps {
   runs: StampRun[];
   /** Counts the corrections of these runs that have begun. */
@@ -21,11 +24,16 @@ export interface StoredStamps {
 export class StampsFile {
   readonly content: StoredStamps;
   readonly #file: SmallFile;
+  #hasOutdated: boolean;
 
   constructor(folder: Folder) {
     this.#file = new SmallFile(folder, "stamps", "stamps");
-    const stored = attempt(() => this.#file.read((content) => content as Partial<StoredStamps>));
+    const read = (file: SmallFile) => attempt(() => file.read((content) => content as Partial<StoredStamps>));
+    const current = read(this.#file);
+    const stored = current ?? read(new SmallFile(folder, "stamps", OUTDATED));
+    this.#hasOutdated = stored !== current;
     this.content = { runs: [], attempts: 0, replacing: undefined, undated: "", correctedAtMs: undefined, ...stored };
+    if (this.#hasOutdated) for (const run of this.content.runs) run.isSent = true;
   }
 
   /** The content survives the process when this method returns, and a power failure when it resolves. */
@@ -34,10 +42,14 @@ export class StampsFile {
     try {
       file.write(this.content);
     } catch (error) {
-      // An outdated file could make the next process change events that other nodes have.
+      this.#hasOutdated = true;
+      attempt(() => file.folder.renameTextSync(file.name, OUTDATED));
+      // If the file stayed, the next process could change events that other nodes have.
       file.remove();
       throw error;
     }
+    if (this.#hasOutdated) file.folder.removeTextSync(OUTDATED);
+    this.#hasOutdated = false;
     await file.folder.flushText(file.name);
   }
 

@@ -67,7 +67,7 @@ const ROWS = {
   confirmations: { place: "data", path: "topics/**/confirmed", recovery: "cache", skipsSync: true },
   activity: { place: "data", path: "topics/**/activity", recovery: "cache", skipsSync: true },
   "file-ages": { place: "data", path: "topics/**/ages", recovery: "cache", skipsSync: true },
-  stamps: { place: "data", path: "topics/**/stamps", recovery: "cache", skipsSync: true },
+  stamps: { place: "data", path: "topics/**/stamps{,.outdated}", recovery: "cache", skipsSync: true },
   "deleted-requests": { place: "data", path: "topics/**/requests", recovery: "cache" },
   "future-keys": { place: "data", path: "topics/**/future-keys", recovery: "cache" },
   "local-copy": {
