@@ -36,6 +36,7 @@ export const SCHEDULES = [
   "packages/simulator/src/jobs/",
   "packages/simulator/src/kafka/",
   "packages/simulator/src/topics/",
+  "packages/simulator/src/shops/",
   "packages/simulator/src/uplinks/",
   "packages/simulator/src/webhooks/",
   "packages/kafka/src/ledger/ledger.test.ts",

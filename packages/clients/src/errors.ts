@@ -149,6 +149,14 @@ export interface ErrorAnswer {
   };
 }
 
+/** Gives a failed export the status 503. The usual 404 of its code would say that the topic does not exist. */
+export class KeepersAway extends MeshError {
+  constructor(code: MeshError["code"], topic: string) {
+    const hint = "repeat the request later, or add from=disk to get this node's own events";
+    super(code, "", { summary: `no keeper of ${topic} can be reached`, hint });
+  }
+}
+
 /** Whether the error is unexpected, which means that it is neither a `ClientError` nor a `MeshError`. */
 export const isInternal = (error: unknown): boolean => !(error instanceof ClientError || error instanceof MeshError);
 
@@ -157,7 +165,7 @@ export function answerOf(error: unknown): ErrorAnswer {
   const known = isInternal(error) ? new ClientError("MESH_E_INTERNAL") : (error as ClientError | MeshError);
   const { code, message, hint } = known;
   const own = CLIENT_ERRORS[code as ClientErrorCode] as { readonly status: number } | undefined;
-  const status = own?.status ?? STATUS_OF_NODE_CODE[code] ?? 409;
+  const status = known instanceof KeepersAway ? 503 : (own?.status ?? STATUS_OF_NODE_CODE[code] ?? 409);
   const isTemporary = status === 503 || status === 429;
   const headers = { ...(isTemporary && RETRY_AFTER), ...(known instanceof ClientError && known.headers) };
   const { stored, lost } = known instanceof MeshError ? known : {};

@@ -69,3 +69,13 @@ export function parseQuery(text: string): URLSearchParams {
   };
   return new URLSearchParams(text.replace(/(?<=^|&)key=([^&]*)/g, withPlus));
 }
+
+export function wordIn<const Word extends string>(
+  query: URLSearchParams,
+  name: string,
+  words: readonly Word[],
+): Word | undefined {
+  const text = textIn(query, name) as Word | undefined;
+  if (text === undefined || words.includes(text)) return text;
+  throw new ClientError("MESH_E_INVALID_INPUT", `the parameter ${name} must be ${words.join(" or ")}`);
+}

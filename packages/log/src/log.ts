@@ -59,6 +59,7 @@ export class Log implements PositionGate {
   readonly #source: LogSource;
   /** The prefix of this node's id that identifies it as a writer in positions. */
   readonly #self: string;
+  readonly #watchers = new Set<() => void>();
   readonly #listeners = new Set<() => void>();
   /** The archive that holds the events that this log deletes, if the topic has an archive. */
   archive: LogArchive | undefined;
@@ -358,7 +359,14 @@ export class Log implements PositionGate {
     this.#notify();
   }
 
+  /** Calls the listener after each change of the log, until the returned function is called. */
+  watch(listener: () => void): () => void {
+    this.#watchers.add(listener);
+    return () => void this.#watchers.delete(listener);
+  }
+
   #notify(): void {
+    for (const watcher of this.#watchers) watcher();
     for (const listener of this.#listeners) listener();
     this.#listeners.clear();
   }

@@ -36,39 +36,54 @@ export class DiskReader<T> {
   /** Calls `onBegin` when the reader's position includes the events that the read skips. */
   async *read(reading: Reading, onBegin?: () => void): AsyncGenerator<readonly T[]> {
     const log = this.#log;
-    const { position, live, signal, seenBefore, offset, share, pool, isFrugal, key } = reading;
+    const { position, signal } = reading;
     position.incarnations.relyOn(log.seen.incarnations);
-    const beginning = beginningNow(this.#replicator.options.clock, reading);
-    if (beginning !== undefined) {
-      const left = await this.#replicator.losses.leftOut(position, { ...beginning, share, signal, isPatient: live });
-      if (seenBefore !== undefined) left.removeAll(log.seen.without(seenBefore));
-      position.merge(left);
-    }
+    if (reading.beginning !== undefined) position.merge(await this.skippedBy(reading));
     onBegin?.();
     const session = position.rebasedOn(new Incarnations(log.seen.incarnations));
-    const askFor = (writer: string) => clarifyRead(this.#replicator, session, writer, signal);
+    const clarify = (writer: string) => clarifyRead(this.#replicator, session, writer, signal);
+    for await (const batches of log.readHistory(session, { ...this.#optionsOf(reading), clarify })) {
+      learnIncarnations(position, log.seen, batches);
+      if (reading.share === undefined || countEvents(batches) <= FEW_EVENTS)
+        yield eventsOf(this.#options, batches, reading);
+      else yield* inPortions(batches, reading, (portion) => eventsOf(this.#options, portion, reading));
+    }
+  }
+
+  /**
+   * Reads this node's events that `session` lacks, and asks no other node. The read ends early if the log deletes
+   * events, because it could then pass over events that the keepers still have.
+   */
+  async *readOwn(given: Reading, session: Position): AsyncGenerator<readonly T[]> {
+    const reading = { ...given, live: false, onKept: undefined };
+    const { id, log } = this.#replicator.options;
+    const deleted = log.deleted.count;
+    for await (const batches of log.read(session, this.#optionsOf(reading))) {
+      if (log.deleted.count !== deleted) return;
+      const own = batches.filter((batch) => batch.id === id);
+      learnIncarnations(reading.position, log.seen, own);
+      yield* inPortions(own, reading, (portion) => eventsOf(this.#options, portion, reading));
+    }
+  }
+
+  /** Resolves with the events of this log that lie before the read's beginning. */
+  async skippedBy(reading: Reading): Promise<Position> {
+    const { position, live, signal, seenBefore, share } = reading;
+    const beginning = beginningNow(this.#replicator.options.clock, reading);
+    const left = await this.#replicator.losses.leftOut(position, { ...beginning, share, signal, isPatient: live });
+    if (seenBefore !== undefined) left.removeAll(this.#log.seen.without(seenBefore));
+    return left;
+  }
+
+  #optionsOf(reading: Reading) {
+    const { position, live, signal, offset, share, pool, isFrugal, key } = reading;
+    const { log, clock } = this.#replicator.options;
+    const beginning = beginningNow(clock, reading);
     const onSkipped = (events: readonly Span[]) => {
       learnIncarnations(position, log.seen, events);
       for (const span of events) addSpan(position, span);
     };
-    const options = {
-      live,
-      signal,
-      clarify: askFor,
-      offset,
-      share,
-      pool,
-      isFrugal,
-      key,
-      onSkipped,
-      beginning,
-      isPatient: live,
-    };
-    for await (const batches of log.readHistory(session, options)) {
-      learnIncarnations(position, log.seen, batches);
-      if (share === undefined || countEvents(batches) <= FEW_EVENTS) yield eventsOf(this.#options, batches, reading);
-      else yield* inPortions(batches, reading, (portion) => eventsOf(this.#options, portion, reading));
-    }
+    return { live, signal, offset, share, pool, isFrugal, key, onSkipped, beginning, isPatient: live };
   }
 
   /**
@@ -116,14 +131,11 @@ export class DiskReader<T> {
   }
 
   /**
-   * Reads from the local disk the events that this node has appended since the program called `read`. These events may
+   * Returns the events that this node has appended since the program called `read`. These events may
    * have reached the keeper before the read request did. The keeper then takes them for history, and may skip them.
    */
-  async *appendedSince(reading: Reading): AsyncGenerator<readonly T[]> {
-    const since = this.#log.held.without(reading.seenBefore ?? new Position());
-    if (since.count === 0) return;
-    reading.position.removeAll(since);
-    yield* this.read({ ...reading, live: false, beginning: undefined });
+  appendedSince({ seenBefore = new Position() }: Reading): Position {
+    return this.#log.held.without(seenBefore);
   }
 
   /** Reports the lost events that a read which is not live still lacks at its end. */

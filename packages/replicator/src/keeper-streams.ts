@@ -156,6 +156,8 @@ export class KeeperStreams<T> {
       // started the read, even if they reached the keeper after that moment.
       if (last === 0 && live && reading.seenBefore !== undefined)
         position.merge(reading.seenBefore.rebasedOn(new Incarnations()));
+      const appended = last !== undefined && live ? this.#disk.appendedSince(reading) : undefined;
+      if (appended !== undefined) skipped?.removeAll(appended);
       // The keeper lists in `skipped` the events before the read's starting point. Count them as read only if the
       // reader asked for a starting point. Otherwise a malicious keeper could use this list to hide all events.
       if (skipped !== undefined && reading.beginning !== undefined) position.merge(skipped);
@@ -164,18 +166,17 @@ export class KeeperStreams<T> {
       reading.losses?.heard(keeper, { ...losses, seen });
       let delivered = 0;
       const deliver = (batches: readonly Batch[]) => {
-        const events = eventsOf(this.#options, batches, reading);
-        // Count all events of the batches, even those that the key filter drops. This number is reported to the keeper,
+        // Count all events of the batches, even those that the reader drops. This number is reported to the keeper,
         // which compares it with the number of events that it has sent.
-        delivered += key === undefined ? events.length : countEvents(batches);
-        return events;
+        delivered += countEvents(batches);
+        return eventsOf(this.#options, batches, reading);
       };
       if (live) {
         const taken = () => Math.max(0, delivered - (reading.untaken?.() ?? 0));
         if (takenEveryMs === undefined) channel.end();
         else stop = this.#reportTaken(channel, takenEveryMs, taken);
       }
-      if (last !== undefined && live) yield* this.#disk.appendedSince(reading);
+      if (appended?.count) yield* this.#disk.read({ ...reading, live: false, beginning: undefined });
       for (let batches = await chunks.next(); batches !== undefined; batches = await chunks.next()) {
         const admitted = await this.#options.prove(keeper, batches);
         if (admitted.length < batches.length) {

@@ -204,10 +204,8 @@ export class ReadAttempts<T> {
       const why = `a keeper may have events of ${topic} that others lack, but does not send them: ${(error as Error)?.message ?? error}`;
       return new MeshError("MESH_E_TIMEOUT", `${why}; ${hint}`);
     }
-    // An empty list of keepers normally means that no node keeps the topic. On a leaf it can mean that the keepers are
-    // unreachable, because a leaf omits a keeper for a while after a failed dial.
-    const orPaused = this.#replicator.leafKeepers === undefined ? "" : ", or this leaf cannot reach its keepers";
-    if (isKnown) return new MeshError("MESH_E_NO_CANDIDATE", `no node keeps the topic ${topic}${orPaused}; ${hint}`);
+    // This node cannot tell a topic without a keeper from a topic whose keepers are away.
+    if (isKnown) return new MeshError("MESH_E_NO_CANDIDATE", `no keeper of ${topic} can be reached; ${hint}`);
     const why = `no other node has answered for ${timeoutMs} ms, so nobody knows all events of ${topic}`;
     return new MeshError("MESH_E_UNREACHABLE", `${why}; ${hint}`);
   }

@@ -43,6 +43,14 @@ export interface Reading extends Pacing {
   readonly untaken?: (() => number) | undefined;
   /** A live read calls this whenever bytes arrive from a keeper, even if they complete no event. */
   readonly onChunk?: (() => void) | undefined;
+  /** Called with the time of the last batch whenever a keeper's log supplies batches, even if the reader has them. */
+  readonly onKept?: ((timeMs: number) => void) | undefined;
+  /** Called with each list of events at the moment at which the events enter `position`. */
+  readonly onDecoded?: (events: readonly unknown[]) => void;
+  /** Returns true while no keeper has chosen the beginning of a live read with `last` or `since`. */
+  readonly isEarly?: () => boolean;
+  /** If true, a live read gets this node's own events only when a keeper has them. */
+  readonly onlyKept?: boolean | undefined;
   /** If true, the program does not count as a reader of the topic, and keepers do not record its progress. */
   readonly looks?: boolean | undefined;
   /** The read returns only events whose keys match this filter. */
@@ -107,6 +115,8 @@ export const readsAsKeeper = <T>({ isKeeper, replicator }: TopicReaderOptions<T>
 /** Like the option `eventsOf`, but a live read also checks whether these are lost events that have come back. */
 export function eventsOf<T>(options: TopicReaderOptions<T>, batches: readonly Batch[], reading: Reading): readonly T[] {
   const events = options.eventsOf(batches, reading);
+  reading.onDecoded?.(events);
+  if (batches.length > 0) reading.onKept?.(batches.at(-1)!.timeMs);
   if (reading.live) reading.losses?.advanced();
   return events;
 }

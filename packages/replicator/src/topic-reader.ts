@@ -3,7 +3,7 @@
  * keepers. If a keeper goes away, the reader continues from the same position with another keeper.
  *
  * A read always includes the events that this node appended before the call. A program can therefore read the topic to
- * find out what it last appended.
+ * find out what it last appended. A live read also gets the later ones without a keeper (`own-events.ts`).
  *
  * A read that is not live also returns all events that the running keepers had stored at the time of the call. If that
  * is impossible, the read fails with an error that says which keeper did not answer. Any single keeper may lack some
@@ -27,6 +27,7 @@ import { DiskReader } from "./disk-reader.js";
 import { archiveErrorIn } from "./keeper-archive.js";
 import { KeeperStreams } from "./keeper-streams.js";
 import { KeeperWatch } from "./keeper-watch.js";
+import { OwnEvents } from "./own-events.js";
 import { ReadAttempts } from "./read-attempts.js";
 import {
   afterAnswer,
@@ -110,7 +111,11 @@ export class TopicReader<T> {
     const last = reading.beginning?.last;
     const usesLog = reading.viaDisk ? this.#replicator.options.keeps : readsAsKeeper(this.#options);
     if (usesLog && (reading.live || this.#hasEnough(last))) return this.#readKept(reading);
-    return reading.live ? this.#follow(reading) : this.#readFromKeepers(reading);
+    if (!reading.live) return this.#readFromKeepers(reading);
+    if (reading.onlyKept) return this.#follow(reading);
+    return new OwnEvents(this.#options, this.#disk, reading).mergedWith((each, onAnswer) =>
+      this.#follow(each, onAnswer),
+    );
   }
 
   #readFromKeepers(reading: Reading): AsyncGenerator<readonly T[]> {
@@ -169,7 +174,7 @@ export class TopicReader<T> {
   }
 
   /** Reads live from one keeper at a time, and switches to another keeper when the stream ends or fails. */
-  async *#follow(reading: Reading): AsyncGenerator<readonly T[]> {
+  async *#follow(reading: Reading, onAnswer?: (seen: Position) => void): AsyncGenerator<readonly T[]> {
     const { signal } = reading;
     const { clock, onFailed } = this.#replicator.options;
     const startedAtMs = clock.nowMs();
@@ -194,13 +199,9 @@ export class TopicReader<T> {
       if (keeper === undefined) {
         not.clear();
         // A live read normally waits for a keeper that has this node's own events. If no keeper has confirmed those
-        // events within `NO_KEEPER_MS`, read them from the local log instead. The keepers' disks may be full, for
-        // example. Then read the events of other nodes from any keeper.
-        if (!reading.beginning?.last && clock.nowMs() - startedAtMs > NO_KEEPER_MS && having.writerCount > 0) {
-          having = new Position();
-          yield* this.#disk.read({ ...rest, live: false });
-        }
+        // events within `NO_KEEPER_MS`, read from any keeper. The keepers' disks may be full, for example.
         const isLate = clock.nowMs() - startedAtMs > NO_KEEPER_MS;
+        if (isLate && !reading.beginning?.last) having = new Position();
         if (isLate && this.#replicator.keepers.length === 0) this.#options.onNoKeeper();
         continue;
       }
@@ -217,7 +218,10 @@ export class TopicReader<T> {
         for await (const events of this.#streams.read(
           keeper,
           { ...rest, hasOtherKeepers, beforeDropping },
-          () => (rest = afterAnswer(reading)),
+          ({ seen }) => {
+            rest = afterAnswer(reading);
+            onAnswer?.(seen);
+          },
         )) {
           not.clear();
           refusing.delete(keeper);

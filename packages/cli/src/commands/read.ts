@@ -1,5 +1,6 @@
 /** `mesh read TOPIC`: prints the stored events of a topic. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import type { TopicEvent } from "@meshwork/node";
 import { untilKept } from "@meshwork/node/parts";
 import { FAILED_HEADER } from "@meshwork/protocol";
@@ -22,6 +23,8 @@ import { useTopic } from "./support/topic-hints.js";
 const QUIET_MS = 6_000;
 /** While events arrive, the command fetches the labels of their writers this often. */
 const LABELS_MS = 60_000;
+/** With --follow, an event waits only this long for the labels, because the roster may be out of reach. */
+const LIVE_LABELS_MS = 500;
 
 interface ReadFlags extends NodeFlags {
   readonly last?: number;
@@ -82,8 +85,14 @@ export function addRead(program: Command, context: CommandContext): void {
       await useTopic(context, flags, topic, async (node, mesh) => {
         const [since, until] = [flags.since?.atMs, flags.until?.atMs];
         if (since !== undefined && until !== undefined && until < since) throw usage("--until lies before --since");
-        await untilKept(node, mesh, topic);
         const { last, after, follow = false, key, resume } = flags;
+        const finding = untilKept(node, mesh, topic);
+        // A running node may append events of its own, which need no keeper.
+        if (follow && context.node !== undefined)
+          finding.catch(({ message, hint }) =>
+            io.err(`only this node's own events come for now: ${message}; ${hint}\n`),
+          );
+        else await finding;
         const wanted = {
           mesh,
           looks: true,
@@ -125,7 +134,10 @@ export function addRead(program: Command, context: CommandContext): void {
           for await (const event of events) {
             clearTimeout(quiet);
             if (performance.now() >= labelsDueMs) {
-              title = await titlesIn(rosterAt(node, mesh));
+              const loading = titlesIn(rosterAt(node, mesh)).then((titles) => {
+                title = titles;
+              });
+              await (follow ? Promise.race([loading, sleep(LIVE_LABELS_MS)]) : loading);
               labelsDueMs = performance.now() + LABELS_MS;
             }
             print(event);

@@ -6,22 +6,35 @@
  */
 
 import type { Share } from "@meshwork/base";
-import { positionToText } from "@meshwork/log";
-import type { ReadTopicOptions } from "@meshwork/node";
+import type { ReadEvent } from "@meshwork/events";
+import { Position, positionToText } from "@meshwork/log";
+import type { ReadTopicOptions, TopicEvent } from "@meshwork/node";
 import type { HttpHost } from "../host.js";
 import { keptSoFar } from "./kept-so-far.js";
 
-const SINCE = /^since:(\d{1,15})$/;
+const SINCE = /^since:(\d{1,15})(?::(.+))?$/;
 
 type Beginning = { readonly after?: string; readonly since?: number };
 
 /**
  * Converts the `id` of a server-sent event to the starting point of a read. The id is either a position or `since:<Unix
- * time in ms>`.
+ * time in ms>`, which a colon and a position may follow.
  */
 export function beginningOf(id: string): Beginning {
-  const [, sinceMs] = SINCE.exec(id) ?? [];
-  return sinceMs === undefined ? { after: id } : { since: Number(sinceMs) };
+  const [, sinceMs, after] = SINCE.exec(id) ?? [];
+  return sinceMs === undefined ? { after: id } : { since: Number(sinceMs), ...(after && { after }) };
+}
+
+/**
+ * Returns a function that gives the id with which a stream resumes after an event. Call this when the stream begins. If
+ * no keeper has chosen the stream's beginning yet, the position alone would return the history of all other writers.
+ */
+export function idsOf({ clock }: HttpHost, sinceMs: number | undefined): (event: TopicEvent) => string {
+  const startMs = Math.floor(clock.wallMs());
+  return (event) =>
+    (event as ReadEvent).isEarly
+      ? `since:${sinceMs ?? Math.min(startMs, event.time)}:${event.position}`
+      : event.position;
 }
 
 /**
@@ -39,7 +52,8 @@ export async function firstIdOf(
   if (last === undefined) return since === undefined ? undefined : `since:${since}`;
   const nowMs = host.clock.wallMs();
   const { events } = host;
-  const kept = await keptSoFar(host, mesh, topic, share).catch(() => undefined);
+  const kept =
+    options.from === "disk" ? new Position() : await keptSoFar(host, mesh, topic, share).catch(() => undefined);
   if (kept === undefined) return last === 0 ? `since:${nowMs}` : undefined;
   kept.merge(await events.topic(topic, mesh).position(share));
   const hasEvents = async () => {

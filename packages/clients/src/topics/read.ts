@@ -7,15 +7,15 @@ import { DecodeError, type Hold, MeshError, type Share } from "@meshwork/base";
 import { KEEPERS_WORD, memoryOf, Position, type PositionGate } from "@meshwork/log";
 import { EVENT_FIELDS, type EventFieldType } from "@meshwork/protocol";
 import { type ClientList, checkOfEvents, checkTopic, mayStill } from "../access/permissions.js";
-import { ClientError } from "../errors.js";
+import { ClientError, KeepersAway } from "../errors.js";
 import type { HttpHost } from "../host.js";
 import { answer, COMMON_HEADERS } from "../http/answer.js";
 import type { Exchange, Parameter, Route } from "../http/route.js";
 import type { SharedProblems } from "../port-problems.js";
-import { quantityIn, switchIn, textIn, timeIn } from "../query.js";
+import { quantityIn, switchIn, textIn, timeIn, wordIn } from "../query.js";
 import { formatFor, MEDIA_TYPES } from "./event-lines.js";
 import type { EventStreams } from "./event-streams.js";
-import { beginningOf, firstIdOf } from "./first-id.js";
+import { beginningOf, firstIdOf, idsOf } from "./first-id.js";
 import { givenEvent } from "./given-event.js";
 import { keptSoFar, noKeeper } from "./kept-so-far.js";
 import type { ReaderName, Readers } from "./readers.js";
@@ -32,6 +32,10 @@ const LIVE: Parameter = {
 };
 const UNTIL: Parameter = {
   about: "Only events up to then, written like `since`. A day is included. The answer ends, as with live=0.",
+};
+const FROM: Parameter = {
+  about:
+    "With disk, only the events on this node's disk, and no keeper is asked. A node that is not a keeper has its own events there.",
 };
 const SCHEMA_OF_TYPE: Readonly<Record<EventFieldType, object>> = {
   text: { type: "string", nullable: true },
@@ -133,14 +137,15 @@ export function readRoutes({ host, clients, streams, readers, groups, problems }
     // Check this now, because a live stream sends status 200 before it starts reading.
     if (until !== undefined && (live || (last ?? reader) !== undefined))
       throw new ClientError("MESH_E_INVALID_INPUT", "until does not go with live=1, last or reader");
+    const from = wordIn(query, "from", ["disk"]);
     const key = textIn(query, "key");
     const format = formatFor(request);
     const timeoutMs = quantityIn(query, "timeout", "time");
     const given = reader === undefined && !goesOn ? { last, since: sinceMs } : {};
-    if (!handle.isKept) share.hold("keeperStreams");
+    if (!handle.isKept && from === undefined) share.hold("keeperStreams");
     const needsId = format === "sse" && live && reader === undefined && after === undefined;
     const wantsWarnings = switchIn(query, "warnings") ?? false;
-    const firstId = needsId ? await firstIdOf(host, topic, { ...given, mesh, key }, share) : undefined;
+    const firstId = needsId ? await firstIdOf(host, topic, { ...given, mesh, key, from }, share) : undefined;
     const { after: text, ...since } = beginningOf(firstId ?? after ?? "");
     const isByClock = firstId !== undefined && last === 0 && Boolean(since.since);
     // Only a position that the client has sent needs checking. If `firstId` is set, this node has computed the starting
@@ -181,7 +186,7 @@ export function readRoutes({ host, clients, streams, readers, groups, problems }
       // yet.
       untaken: reader && (() => Math.max(0, stream.events - (readers.countOf(reader) - confirmedBefore!))),
     };
-    const options = { mesh, live, looks: !live, key, until, timeoutMs };
+    const options = { mesh, live, looks: !live, key, from, until, timeoutMs };
     const beginning = { ...(firstId === undefined && given), ...since };
     // A live stream sends its headers at once, because programs wait for them. A read that is not live delays its
     // headers, so that an early error can still set the HTTP status.
@@ -195,12 +200,16 @@ export function readRoutes({ host, clients, streams, readers, groups, problems }
       check: checkOfEvents(host, client, "read", topic, mesh),
       isRelative: "last" in beginning && beginning.last !== undefined,
       openShare: () => topics.shares.open(share.user),
-      read: (reached, signal, own) =>
+      idOf: idsOf(host, beginning.since),
+      read: (reached, signal, own, since) =>
         topics.read(
           topic,
-          { ...options, ...(!reached && beginning), signal },
+          { ...options, ...(reached ? { since } : beginning), signal },
           { ...whom, share: own, after: reached ?? position },
         ),
+    }).catch((error: MeshError) => {
+      const isOutage = error.code === "MESH_E_NO_CANDIDATE" || error.code === "MESH_E_UNREACHABLE";
+      throw isOutage ? new KeepersAway(error.code, handle.key) : error;
     });
     stream.finish();
   };
@@ -240,6 +249,7 @@ export function readRoutes({ host, clients, streams, readers, groups, problems }
           type: "boolean",
         },
         live: LIVE,
+        from: FROM,
         ...groups.query,
         timeout: { about: "With live=0: how long to wait for a keeper that may have more, such as 30s." },
         mesh: MESH,
@@ -268,6 +278,7 @@ export function readRoutes({ host, clients, streams, readers, groups, problems }
         "The same, with the position in the body, because a position that covers many writers is too long for a URL.",
       query: {
         live: LIVE,
+        from: FROM,
         until: UNTIL,
         key: { about: "Only events with these keys." },
         mesh: MESH,

@@ -8,6 +8,7 @@ import type { EventCheck } from "../access/permissions.js";
 import type { HttpHost } from "../host.js";
 import { framed, lineOf } from "./event-lines.js";
 import type { EventStream } from "./event-streams.js";
+import { beginningOf } from "./first-id.js";
 
 /** The approximate size of one write to the client's stream. */
 const PORTION_CHARS = 64 * 1024;
@@ -35,8 +36,18 @@ export interface Sending {
   readonly isRelative: boolean;
   readonly check?: EventCheck | undefined;
   readonly openShare: () => Share;
-  /** Begins a read after the position `reached`, which is undefined until the client has received an event. */
-  readonly read: (reached: Position | undefined, signal: AbortSignal, share: Share) => AsyncIterable<TopicEvent>;
+  /** Returns the `id` of a server-sent event (`first-id.ts`). */
+  readonly idOf: (event: TopicEvent) => string;
+  /**
+   * Begins a read after the position `reached`, which is undefined until the client has received an event. `since` is
+   * set if no keeper had chosen the stream's beginning by then.
+   */
+  readonly read: (
+    reached: Position | undefined,
+    signal: AbortSignal,
+    share: Share,
+    since?: number,
+  ) => AsyncIterable<TopicEvent>;
 }
 
 /**
@@ -47,23 +58,31 @@ export interface Sending {
 export async function sendEvents(
   { clock, random }: Pick<HttpHost, "clock" | "random">,
   stream: EventStream,
-  { marks, isRelative, check, openShare, read }: Sending,
+  { marks, isRelative, check, idOf, openShare, read }: Sending,
 ): Promise<void> {
   let reached: Position | undefined;
+  let since: number | undefined;
   while (!stream.signal.aborted) {
     const share = openShare();
     const end = new AbortController();
     const stop = () => end.abort(stream.signal.reason);
     const mayGiveWay = () => share.mayGiveWay((why) => end.abort(why));
-    const onSent = (position: Position) => {
+    const onSent = (last: ReadEvent) => {
       if (reached === undefined) mayGiveWay();
-      reached = position;
+      reached = last.reached;
+      since = last.isEarly ? beginningOf(idOf(last)).since : undefined;
     };
     stream.signal.addEventListener("abort", stop);
     if (reached !== undefined || !isRelative) mayGiveWay();
     try {
-      const events = read(reached, end.signal, share);
-      const isComplete = await sendUntilSlow(check ? checked(events, check) : events, stream, marks, share, onSent);
+      const events = read(reached, end.signal, share, since);
+      const isComplete = await sendUntilSlow(
+        check ? checked(events, check) : events,
+        stream,
+        { marks, idOf },
+        share,
+        onSent,
+      );
       if (isComplete && !end.signal.aborted) return;
     } catch (error) {
       if (stream.signal.aborted || !end.signal.aborted) throw error;
@@ -87,9 +106,9 @@ async function* checked(events: AsyncIterable<TopicEvent>, check: EventCheck): A
 async function sendUntilSlow(
   events: AsyncIterable<TopicEvent>,
   stream: EventStream,
-  marks: Marks,
+  { marks, idOf }: Pick<Sending, "marks" | "idOf">,
   share: Share,
-  onSent: (reached: Position) => void,
+  onSent: (last: ReadEvent) => void,
 ): Promise<boolean> {
   const iterator = events[Symbol.asyncIterator]();
   const hasIds = stream.format === "sse" && marks !== "only";
@@ -107,7 +126,7 @@ async function sendUntilSlow(
       // Encoding a large event takes a lot of CPU time, so first wait until it is this client's turn to use the CPU.
       if (event.body.length > PORTION_CHARS) await share.turn();
       const place = !event.more && marks !== "only" ? "position" : marks === "none" ? "none" : "mark";
-      const id = hasIds && (!event.more || idChars <= SHORT_ID_CHARS) ? event.position : undefined;
+      const id = hasIds && (!event.more || idChars <= SHORT_ID_CHARS) ? idOf(event) : undefined;
       idChars = id?.length ?? idChars;
       text += framed(lineOf(event, place), stream.format, id);
       stream.events++;
@@ -118,7 +137,7 @@ async function sendUntilSlow(
       stream.lastEvent = new Position();
       (last as ReadEvent).addTo(stream.lastEvent);
     }
-    onSent((last as ReadEvent).reached);
+    onSent(last as ReadEvent);
     return { isTaken: stream.write(text) };
   };
   try {

@@ -159,7 +159,7 @@ export class Derivation {
     };
     const makeAll = async () => {
       const tracking = this.#published === undefined ? {} : undefined;
-      const query = { after: progress.settled, live: true, tracking, signal, what: "derive" };
+      const query = { after: progress.settled, live: true, onlyKept: true, tracking, signal, what: "derive" };
       this.#published?.changed(current);
       for await (const event of topics.readings.events(from.key, query)) {
         const result = await this.#resultOf(event, progress, signal);

@@ -2,7 +2,8 @@
  * Implements `read` with the option `reader`, which gives the reader a name. The mesh stores the reader's cursor under
  * that name. The program therefore needs no file for its position, and can resume on another machine.
  *
- * If no keeper is reachable, a live reader waits indefinitely, both to load its cursor and to store it.
+ * If no keeper is reachable, a live reader waits, both to load its cursor and to store it. On a node that writes to the
+ * topic, it goes on with the cursor on this disk instead (`reader-outage.ts`).
  *
  * A closing node stops the reader between two events, and waits for its confirmation (`reader-gate.ts`).
  *
@@ -10,7 +11,7 @@
  */
 
 import { once } from "node:events";
-import { MeshError, unlessAborted } from "@meshwork/base";
+import { allSettled, MeshError, unlessAborted } from "@meshwork/base";
 import { Position } from "@meshwork/log";
 import { groupsTopicOf } from "@meshwork/protocol";
 import type { ReadTopicOptions } from "../api/types.js";
@@ -28,6 +29,7 @@ import type { Topics } from "../topics/topics.js";
 import { checkGroupName } from "../values/arguments.js";
 import { checkedQuery } from "./read.js";
 import { ReaderGate } from "./reader-gate.js";
+import { ReaderOutage } from "./reader-outage.js";
 import { LAST_WRITE_MS, loadReader } from "./reader-store.js";
 import { RivalReaders } from "./rival-readers.js";
 
@@ -38,6 +40,10 @@ const RECORD_AGAIN_MS = 60_000;
  * now. Otherwise it starts with the events whose timestamp is later than the call to `read`.
  */
 const PROMPT_MS = 1_000;
+/** On a writing node, a confirmation waits this long for a keeper, and then the next ones do not wait for a while. */
+const [COPY_MS, WITHOUT_COPIES_MS] = [1_000, 30_000];
+/** On a writing node, a reader waits this long for its cursor. A shorter wait would repeat events on a slow uplink. */
+const LOAD_MS = 3_000;
 /** These errors end even a live reader, because waiting for a keeper would not fix them. */
 const LASTING_CODES = ["MESH_E_NOT_ADMITTED", "MESH_E_DATA_DIR", "MESH_E_TOPIC_FULL", "MESH_E_UNPROVEN_EVENTS"];
 
@@ -55,6 +61,8 @@ interface NamedRead {
   readonly gate: ReaderGate;
   /** The moment at which the program called `read`. */
   readonly call: CallTime;
+  /** Undefined if the read is not live. */
+  readonly outage?: ReaderOutage | undefined;
 }
 
 interface Opened {
@@ -103,30 +111,58 @@ async function* batchesOf(
   if ([...topics.unfinished.readers].some((other) => gate.isRivalOf(other)))
     topics.host.report({ kind: "reader-used-twice", topic: topic.key, reader, otherNode: topics.host.self.id });
   topics.unfinished.readers.add(gate);
+  const finished = new AbortController();
   try {
-    opened = await waitForCursor({ ...read, query });
-    if (opened === undefined) return;
-    const { cursor } = opened;
+    const outage = query.live ? new ReaderOutage(topics, topic.key, finished.signal) : undefined;
+    const loading = waitForCursor({ ...read, query, outage });
+    let rivals: RivalReaders | undefined;
+    const confirm = (event: ReadEvent) => {
+      gate.confirmed(event);
+      rivals?.confirmed(end.signal);
+      const storing = opened!.cursor.confirm(event.reached);
+      return topics.unfinished.track(groupsTopicOf(topic.key), topic.isKept ? 0 : 1, storing);
+    };
+    const what = `the reader ${reader}`;
+    const deliver = async function* (rest: ReadQuery): AsyncGenerator<readonly ReadEvent[]> {
+      for await (const batch of topics.readings.batches(topic.key, { ...query, last: undefined, what, ...rest })) {
+        for (const event of batch) event.done = () => confirm(event);
+        yield batch;
+        // The loop ends only with the node's other reads, because the code after it might end the process too early.
+        if (gate.hasWithheld && !end.signal.aborted) await once(end.signal, "abort");
+      }
+    };
+    const delivered = new Position();
+    if (await outage?.interrupts(loading, LOAD_MS)) {
+      const loaded = new AbortController();
+      void allSettled([loading]).then(() => loaded.abort());
+      const local = await openLocalCursor({ ...read, query });
+      opened = local;
+      for await (const batch of deliver({ ...local.beginning, from: "disk", signal: loaded.signal })) {
+        for (const event of batch) event.addTo(delivered);
+        yield batch;
+      }
+      await local.cursor.idle();
+    }
+    const ofMesh = await loading;
+    if (ofMesh === undefined) return;
+    const confirmed = opened?.cursor.position.sharedWith(delivered);
+    opened = ofMesh;
+    // If this write fails, the next confirmation stores the events too.
+    if (confirmed?.count) opened.cursor.confirm(confirmed).catch(() => {});
+    delivered.merge(opened.cursor.position);
     // Keepers track a reader's lag in order to notice when it hangs. Only live readers are tracked, because other
     // readers, such as a nightly script, are expected to fall behind.
     // A filtered reader is listed under its name, so that keepers can show the backlog of its record instead.
     const client = query.key === undefined ? undefined : reader;
     const tracking = query.live && !options.looks ? { untaken, client } : undefined;
-    const what = `the reader ${reader}`;
-    const rest = { ...query, last: undefined, after: cursor.position, signal: end.signal, tracking, what };
-    const rivals = query.live ? new RivalReaders(topics, topic.key, reader) : undefined;
-    const confirm = (event: ReadEvent) => {
-      gate.confirmed(event);
-      rivals?.confirmed(end.signal);
-      return topics.unfinished.track(groupsTopicOf(topic.key), topic.isKept ? 0 : 1, cursor.confirm(event.reached));
-    };
-    for await (const batch of topics.readings.batches(topic.key, rest)) {
-      for (const event of batch) event.done = () => confirm(event);
-      yield batch;
-      // The loop ends only with the node's other reads, because the code after it might end the process too early.
-      if (gate.hasWithheld && !end.signal.aborted) await once(end.signal, "abort");
-    }
+    if (query.live) rivals = new RivalReaders(topics, topic.key, reader);
+    yield* deliver({ after: delivered, signal: end.signal, tracking });
+  } catch (error) {
+    // The cursor may still be loading.
+    end.abort(error);
+    throw error;
   } finally {
+    finished.abort();
     topics.unfinished.readers.delete(gate);
     forgetSignal();
     forgetNode();
@@ -157,13 +193,28 @@ async function waitForCursor(read: NamedRead): Promise<Opened | undefined> {
   }
 }
 
+/**
+ * Opens the cursor as this node last stored it. If the disk has none, a reader with `last: 0` stores nothing, because a
+ * cursor without the keepers' part of its beginning would later return the history of all other writers.
+ */
+async function openLocalCursor(read: NamedRead): Promise<Opened & { readonly beginning: ReadQuery }> {
+  const { topics, topic, reader, query, call } = read;
+  const stored = { topic, name: reader, copyMs: undefined, skipsCopy: () => true };
+  const { store, known } = await loadReader(topics, stored, { from: "disk" });
+  store.about = query.key === undefined ? undefined : { key: query.key };
+  if (known !== undefined || query.last !== 0)
+    return { store, cursor: new Cursor(store, known?.done), beginning: { after: known?.done } };
+  const cursor = new Cursor({ save: async () => {}, remove: async () => {} });
+  return { store, cursor, beginning: { sinceMs: call.wallMs } };
+}
+
 async function openCursor(read: NamedRead): Promise<Opened> {
   const { topics, topic, reader, query } = read;
   const { signal } = read.end;
   const timeoutMs = query.live ? undefined : query.timeoutMs;
   const copyMs = query.live ? RECORD_AGAIN_MS : undefined;
   const { store, known } = await loadReader(topics, { topic, name: reader, copyMs }, { timeoutMs, signal });
-  const cursor = new Cursor({ save: (done) => save(read, store, done), remove: () => store.remove() }, known?.done);
+  const cursor = new Cursor({ save: saverOf(read, store), remove: () => store.remove() }, known?.done);
   const hasOtherFilter = store.about?.key !== query.key;
   if (hasOtherFilter) store.about = query.key === undefined ? undefined : { key: query.key };
   if (known !== undefined || query.last !== 0) {
@@ -192,10 +243,25 @@ async function endAtCall({ topic, call }: NamedRead, query: ReadQuery): Promise<
   return end;
 }
 
+/** Returns a function like `save`. During an outage, that function waits only for the disk of a writing node. */
+function saverOf(read: NamedRead, store: RecordStore): (position: Position) => Promise<void> {
+  const { outage, topic, topics } = read;
+  const { clock } = topics.host;
+  let waitsFromMs = 0;
+  return async (position) => {
+    if (outage?.isCertain || clock.nowMs() < waitsFromMs) return store.save(position, 0);
+    const givenUp = new AbortController();
+    const saving = save(read, store, position, givenUp);
+    if (topic.isKept || !(await outage?.interrupts(saving, COPY_MS))) return saving;
+    givenUp.abort();
+    waitsFromMs = clock.nowMs() + WITHOUT_COPIES_MS;
+    await store.save(position, 0);
+  };
+}
+
 /** Resolves when a keeper has the position. Rejects if the node closes, or soon after the program's signal aborts. */
-async function save(read: NamedRead, store: RecordStore, position: Position): Promise<void> {
+async function save(read: NamedRead, store: RecordStore, position: Position, givenUp: AbortController): Promise<void> {
   const { live, signal } = read.query;
-  const givenUp = new AbortController();
   let cancelTimer = () => {};
   const forgetSignal = onAbort(signal, (reason) => {
     cancelTimer = read.topics.host.clock.after(LAST_WRITE_MS, () => givenUp.abort(reason));

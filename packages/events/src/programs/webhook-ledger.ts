@@ -289,7 +289,9 @@ export class WebhookLedger {
       this.#request = requests.get(key) ?? this.#request;
       if (this.#request !== undefined) again.merge(this.#request.again);
     };
-    await follow(this.#records, { key, includeExpired: true, signal }, onBatch, { clock: this.#topics.host.clock });
+    await follow(this.#records, { key, includeExpired: true, onlyKept: true, signal }, onBatch, {
+      clock: this.#topics.host.clock,
+    });
   }
 
   /**

@@ -209,7 +209,13 @@ export class ReadAhead {
     };
     void watch();
     try {
-      for await (const events of this.#topic.read({ ...query, after: this.#reached, live: true, signal })) {
+      for await (const events of this.#topic.read({
+        ...query,
+        after: this.#reached,
+        live: true,
+        onlyKept: true,
+        signal,
+      })) {
         if (events.some(({ missed }) => missed > 0) && (await this.#hasNewDeletions())) left.abort();
         if (signal.aborted) break;
         await this.#buffer(events);

@@ -9,7 +9,10 @@ import type { Topic } from "../topics/topic.js";
 const RETRY_MS = 1_000;
 
 export interface FollowQuery
-  extends Pick<ReadQuery, "after" | "key" | "includeExpired" | "onLoss" | "onChunk" | "viaDisk" | "what"> {
+  extends Pick<
+    ReadQuery,
+    "after" | "key" | "includeExpired" | "onLoss" | "onChunk" | "onKept" | "onlyKept" | "viaDisk" | "what"
+  > {
   /** `follow` resolves when this signal aborts. */
   readonly signal: AbortSignal;
 }

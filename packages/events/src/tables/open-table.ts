@@ -154,7 +154,7 @@ export class OpenTable {
     const refusal = this.view.setLimits(limits);
     if (refusal !== undefined) throw refusal;
     await this.ready;
-    // The live read brings this node's own appends only after a keeper has got them.
+    // The live read may not have brought this node's latest appends yet.
     await this.#diskRead.request();
     const wasComplete = this.#isComplete;
     await unlessAborted(this.#complete(opening), this.#stop.signal);
@@ -269,11 +269,9 @@ export class OpenTable {
     this.#isLive = true;
     // Pass no `onError` callback to `follow` below, because `Topic.read` already reports the errors that an operator
     // can fix.
-    const take = (events: readonly ReadEvent[]) => {
-      this.#take(events, events.at(-1)!);
-      this.#catchUp.onEvents(events.at(-1)!.time);
-    };
-    const query = { ...this.#query, ...this.#watchingLoss, onChunk: () => this.#catchUp.onChunk() };
+    const take = (events: readonly ReadEvent[]) => this.#take(events, events.at(-1)!);
+    const onKept = (timeMs: number) => this.#catchUp.onEvents(timeMs);
+    const query = { ...this.#query, ...this.#watchingLoss, onKept, onChunk: () => this.#catchUp.onChunk() };
     await follow(this.#topic, query, take, { clock: this.#host.clock }).catch((refusal) => this.fail(refusal));
   }
 

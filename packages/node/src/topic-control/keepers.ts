@@ -73,12 +73,16 @@ export function notKept(node: MeshNode, mesh: string, topic: string): MeshError 
   if (isAlone)
     return refusal(
       "MESH_E_NO_CANDIDATE",
-      `this node reaches no other node of ${mesh}, and does not keep the topic ${topic}`,
+      `no keeper of ${topic} can be reached: this node reaches no other node of ${mesh}`,
       `check this machine's connection first. If the mesh has no keeper yet, ${hint}`,
     );
   const gone = node.directory.departed({ mesh }).find(({ entry }) => keepsTopic(entry.record.keeps, topic));
   const advice = gone && `its keeper ${gone.entry.name} is offline. If no keeper will return, ${hint}`;
-  return refusal("MESH_E_NO_CANDIDATE", `no node of ${mesh} keeps the topic ${topic}`, advice ?? hint);
+  return refusal(
+    "MESH_E_NO_CANDIDATE",
+    gone ? `no keeper of ${topic} can be reached` : `no node of ${mesh} keeps the topic ${topic}`,
+    advice ?? hint,
+  );
 }
 
 /** Waits briefly for a keeper of the topic to appear in the directory, and returns whether one has appeared. */

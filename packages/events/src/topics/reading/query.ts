@@ -51,6 +51,10 @@ export interface ReadQuery extends Pacing {
   readonly onLoss?: ((error: MeshError | undefined) => void) | undefined;
   /** A live read calls this whenever bytes arrive from a keeper, even if they complete no event. */
   readonly onChunk?: (() => void) | undefined;
+  /** Called with the time of the last batch whenever a keeper's log supplies batches, even if the reader has them. */
+  readonly onKept?: ((timeMs: number) => void) | undefined;
+  /** If true, a live read gets this node's own events only when a keeper has them. */
+  readonly onlyKept?: boolean | undefined;
   /**
    * If true, a read with `from: "disk"` waits for the repair of lost events, as every other read does. The options
    * `failsOnLoss` and `onLoss` imply this option.

@@ -69,12 +69,13 @@ export function newEvents(
     isLazy,
     losses,
     end,
-  }: Pick<EventReading, "position" | "key" | "includeExpired" | "isLazy" | "losses" | "end">,
+    isEarly,
+  }: Pick<EventReading, "position" | "key" | "includeExpired" | "isLazy" | "losses" | "end" | "isEarly">,
   { members, clock }: Pick<EventsHost, "members" | "clock">,
 ): ReadEvent[] {
   const isKeyWanted = key === undefined ? undefined : keyMatcher(key);
   const runs: Run[] = [];
-  const positions = new Positions(position.copy(), runs, end?.skipped);
+  const positions = new Positions(position.copy(), runs, end?.skipped, isEarly?.() === true);
   const events: ReadEvent[] = [];
   for (const batch of batches) {
     const { id, writer, incarnation, origin } = batch;
@@ -233,6 +234,14 @@ export class ReadEvent implements TopicEvent {
     return this.#labels?.changedAtMs ?? this.time;
   }
 
+  /**
+   * True if the event came before a keeper had chosen the beginning for `last` or `since`. Its position then lacks the
+   * history of other writers, so a read that resumes there needs a beginning too.
+   */
+  get isEarly(): boolean {
+    return this.#run.positions.isEarly;
+  }
+
   /** The middle part of the event's id. */
   get incarnation(): string {
     return this.#run.batch.incarnation;
@@ -346,6 +355,7 @@ async function notNamed(): Promise<never> {
 class Positions {
   readonly #before: Position;
   readonly runs: readonly Run[];
+  readonly isEarly: boolean;
   /** The events that no position may cover, because they are later than the end of the read. */
   readonly #skipped: Position | undefined;
   /**
@@ -356,7 +366,8 @@ class Positions {
   #run = 0;
   #n = 0;
 
-  constructor(before: Position, runs: readonly Run[], skipped: Position | undefined) {
+  constructor(before: Position, runs: readonly Run[], skipped: Position | undefined, isEarly: boolean) {
+    this.isEarly = isEarly;
     this.#before = before;
     this.#skipped = skipped;
     this.runs = runs;

@@ -193,6 +193,8 @@ export class Readings {
         end: untilMs === undefined ? undefined : { untilMs, skipped: new Position(position.incarnations), lost: [] },
         key: query.key,
         onChunk: query.onChunk,
+        onKept: query.onKept,
+        onlyKept: query.onlyKept,
         includeExpired: query.includeExpired,
         viaDisk: query.viaDisk,
         isLazy: query.isLazy,
