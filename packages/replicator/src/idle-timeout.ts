@@ -5,7 +5,7 @@ export class IdleTimeout {
   readonly #clock: Clock;
   readonly #timeoutMs: number;
   readonly #signal: AbortSignal;
-  #progress: number | undefined;
+  #progress = 0;
   #sinceMs: number;
 
   constructor(clock: Clock, timeoutMs: number, signal: AbortSignal) {
