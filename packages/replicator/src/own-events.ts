@@ -147,7 +147,10 @@ export class OwnEvents<T> {
     // The unread events would overtake older events that only the keepers still have.
     if (!this.#lacksBeginning && !passed.contains(this.#log.seen.onlyWriter(this.#writer).without(own))) return false;
     if (this.#hasTakenOver || (this.#hasAnswer && unread.sharedWith(this.#history).count === 0)) return true;
-    return silentMs >= PAUSE_MS && (hasNew || (mesh().isKnown && replicator.keepers.length === 0));
+    // A slow keeper would answer a read of the last events, or of the whole topic, with other events or in another order.
+    const { beginning, position } = this.#reading;
+    const isUrgent = hasNew || (beginning === undefined ? position.writerCount > 0 : beginning.last === undefined);
+    return silentMs >= PAUSE_MS && (isUrgent || (mesh().isKnown && replicator.keepers.length === 0));
   }
 
   /** Reads the local log to its end. If the read has no beginning yet, this only finds the beginning. */

@@ -205,7 +205,7 @@ export class ReadAttempts<T> {
       return new MeshError("MESH_E_TIMEOUT", `${why}; ${hint}`);
     }
     // This node cannot tell a topic without a keeper from a topic whose keepers are away.
-    if (isKnown) return new MeshError("MESH_E_NO_CANDIDATE", `no keeper of ${topic} can be reached; ${hint}`);
+    if (isKnown) return new MeshError("MESH_E_NO_CANDIDATE", hint, { summary: `no keeper of ${topic} can be reached` });
     const why = `no other node has answered for ${timeoutMs} ms, so nobody knows all events of ${topic}`;
     return new MeshError("MESH_E_UNREACHABLE", `${why}; ${hint}`);
   }

@@ -222,7 +222,8 @@ export interface TopicEvent<T = unknown> extends Content<T> {
   /**
    * Acknowledges this event and all earlier events for a named `reader`. Resolves when a keeper has stored the
    * progress. In a live read, it waits for a keeper without a time limit, and rejects if no keeper has answered when
-   * the node has closed, or soon after the read's signal has aborted.
+   * the node has closed, or soon after the read's signal has aborted. On a node that has appended to the topic, a live
+   * reader waits only for a second, and then relies on its own disk.
    */
   done(): Promise<void>;
 }

@@ -130,7 +130,7 @@ test("a node reports what a rule forbids it to keep or follow, and never calls t
     expect([table.get("tea"), table.isCurrent, await forbiddenAt(till)]).toEqual([2, false, []]);
     await office.close();
     await mesh.sleep(5_000);
-    await expect(hub.read("prices", { live: false, timeoutMs: 500 }).next()).rejects.toThrow("no node keeps");
+    await expect(hub.read("prices", { live: false, timeoutMs: 500 }).next()).rejects.toThrow("no keeper of");
     expect(await useOnce(till)).toBe(2);
   }));
 

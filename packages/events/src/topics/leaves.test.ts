@@ -228,5 +228,5 @@ test("a leaf that reaches no keeper of a topic does not claim that there is none
     await mesh.sleep(15_000);
     mesh.machine("truck").leaf!.choice.failed(depot.id, mesh.clock.nowMs(), 300_000);
     await mesh.sleep(1_000);
-    await expect(textsOf(truck, "trips")).rejects.toThrow("or this leaf cannot reach");
+    await expect(textsOf(truck, "trips")).rejects.toThrow("no keeper of shop/trips can be reached");
   }));

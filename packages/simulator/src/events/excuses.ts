@@ -62,10 +62,11 @@ const failedKeepers = ({ keepers, faults }: Stored): string[] =>
   keepers.filter((keeper) => faults.some((fault) => fault.machine === keeper && isOutage(fault)));
 
 /** An event that a named reader has confirmed. */
-export const READER_ONCE: Guarantee<Stored> = {
+export const READER_ONCE: Guarantee<Stored & { readonly hasMovedInOutage: boolean }> = {
   promise: "job-once",
   aspect: "named readers",
   excuses: [
+    { exception: "job-once/offline-reader", applies: ({ hasMovedInOutage }) => hasMovedInOutage },
     {
       exception: "job-once/progress-lost",
       applies: (cursor) => areKeepersApart(cursor) || (cursor.keepers.length > 1 && failedKeepers(cursor).length > 0),

@@ -70,7 +70,8 @@ export class Readers implements Workload {
       const next = await world.call(node, "a named reader", events.next());
       if (next.done === true || !node.life.isAlive) return;
       const { serial } = next.value.json();
-      if (this.#violates(serial, true)) world.find("cursors/moved-back", `${node.name} gets ${serial} again`);
+      if (this.#violates(serial, { node, isOwn: next.value.from.id === node.id }))
+        world.find("cursors/moved-back", `${node.name} gets ${serial} again`);
       unconfirmed.push(serial);
       if (random.chance(0.1) && world.plan.flood === 0)
         await Promise.race([node.life.sleep(random.int(500)), node.closing]);
@@ -84,12 +85,19 @@ export class Readers implements Workload {
   }
 
   /** Judges whether an event was delivered again after the reader had confirmed it. */
-  #violates(serial: number, isRepeated: boolean): boolean {
+  #violates(serial: number, repeat?: { readonly node: VirtualNode; readonly isOwn: boolean }): boolean {
     const world = this.#world;
     const confirmed = this.#confirmed.get(serial);
     if (confirmed === undefined) return false;
     const faults = world.faultsUntilSpread(confirmed.atMs, confirmed.atMs, confirmed.node);
-    return world.cases.violates(READER_ONCE, { keepers: world.keepers.map(({ name }) => name), faults }, isRepeated);
+    const keepers = world.keepers.map(({ name }) => name);
+    const isAway = (node: VirtualNode, { length }: readonly unknown[]) => length > 0 || node.host.leaf !== undefined;
+    const hasMovedInOutage =
+      repeat !== undefined &&
+      repeat.node.name !== confirmed.node.name &&
+      ((!keepers.includes(confirmed.node.name) && isAway(confirmed.node, faults)) ||
+        (repeat.isOwn && isAway(repeat.node, world.history.since(world.nowMs))));
+    return world.cases.violates(READER_ONCE, { keepers, faults, hasMovedInOutage }, repeat !== undefined);
   }
 
   async finish(): Promise<void> {
@@ -101,7 +109,7 @@ export class Readers implements Workload {
       this.#start(Number.POSITIVE_INFINITY);
       return skipped().length;
     });
-    for (const serial of this.#confirmed.keys()) this.#violates(serial, false);
+    for (const serial of this.#confirmed.keys()) this.#violates(serial);
     if (skipped().length > 0) world.find("cursors/skipped", `the reader never got ${skipped().slice(0, 5)}`);
   }
 }

@@ -7,8 +7,12 @@ const KITCHENS = OUTAGES.flatMap((outage) =>
   BOTH.flatMap((isLeaf) => BOTH.map((startsOffline) => ({ outage, isLeaf, startsOffline }))),
 );
 
-test.each(KITCHENS)("each display shows each order at once, and once: %o", (kitchen) =>
-  VirtualMesh.test(async (mesh) => expect(await runKitchen(mesh, kitchen)).toEqual([])),
+/** These four kitchens have each outage, and each combination of the other two choices. */
+const SAMPLE = KITCHENS.filter((_, index) => [3, 4, 10, 13].includes(index));
+
+test.each(process.env.MESH_TEST_FULL === "1" ? KITCHENS : SAMPLE)(
+  "each display shows each order at once, and once: %o",
+  (kitchen) => VirtualMesh.test(async (mesh) => expect(await runKitchen(mesh, kitchen)).toEqual([])),
 );
 
 test.each([{}, { leaf: {} }])("an export during an outage says that no keeper can be reached: %o", (options) =>

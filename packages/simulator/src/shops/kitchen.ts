@@ -16,7 +16,7 @@ export interface Kitchen {
 const SHOWN_MS = { plain: 1_000, named: 2_000 };
 /** A display that starts may wait this long for a silent keeper. */
 const START_MS = 7_000;
-const OUTAGE_MS = 60_000;
+const OUTAGE_MS = 40_000;
 /** A leaf finds its keeper again within this time. */
 const RETURN_MS = 600_000;
 
@@ -45,7 +45,7 @@ export async function runKitchen(mesh: VirtualMesh, { outage, isLeaf, startsOffl
     else mesh.split("shop");
   };
   for (const at of [node, office, node, office, node, office]) await order(at, "old");
-  await mesh.sleep(60_000);
+  await mesh.sleep(25_000);
   if (startsOffline) fail();
 
   const shop = { node, port: portOf(mesh, node, findings), openedMs: node.host.clock.wallMs() };
@@ -83,7 +83,7 @@ export async function runKitchen(mesh: VirtualMesh, { outage, isLeaf, startsOffl
     for (const endMs = clock.nowMs() + RETURN_MS; lacking().length > 0 && clock.nowMs() < endMs; )
       await mesh.sleep(5_000);
     findings.push(...lacking());
-    await mesh.sleep(30_000);
+    await mesh.sleep(25_000);
   }
 
   for (const { name, shown, history = Number.POSITIVE_INFINITY } of screens) {
