@@ -43,7 +43,7 @@ export interface Offer {
   readonly isOwn?: boolean;
 }
 
-export interface OwnTime {
+interface OwnTime {
   readonly correctionMs: number;
   readonly isMachineSet: boolean;
   /** How long ago two machines last showed this node's time. Undefined if they have not done so in this boot. */
@@ -52,7 +52,7 @@ export interface OwnTime {
   readonly isFollowing: boolean;
 }
 
-export type Verdict = { readonly correctionMs: number; readonly isProven: boolean } | "keep" | "withdraw";
+type Verdict = { readonly correctionMs: number; readonly isProven: boolean } | "keep" | "withdraw";
 
 export const confirmsMachine = ({ isValid, aheadMs, uncertaintyMs }: Offer): boolean =>
   isValid && Math.abs(aheadMs) <= CLOSE_MS + uncertaintyMs;
