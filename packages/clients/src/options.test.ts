@@ -5,10 +5,11 @@ import { httpAddress, localPrograms } from "./options.js";
 const address = (options: object) => httpAddress(settingsOf(options));
 const programs = (options: object) => localPrograms(settingsOf(options));
 
-test("other addresses than loopback need a certificate or a proxy that has one", () => {
+test("other addresses than loopback need a certificate, a proxy that has one, or --http-plain", () => {
   expect(address({ http: "localhost:7400" })).toMatchObject({ ip: "127.0.0.1", port: 7400, hosts: [] });
   expect(() => address({ http: "0.0.0.0:7400" })).toThrow("unencrypted");
   expect(() => address({ http: "0.0.0.0:7400", httpHosts: "http://events.example" })).toThrow("unencrypted");
+  expect(address({ http: "0.0.0.0:7400", httpPlain: "1" })).toMatchObject({ tls: undefined, allowsIps: true });
   const behindProxy = address({ http: "0.0.0.0:7400", httpHosts: "https://Events.example/" });
   expect(behindProxy).toMatchObject({ hosts: ["https://events.example"] });
   const tls = { httpCertificate: "chain.pem", httpKey: "key.pem" };

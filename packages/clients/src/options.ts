@@ -9,6 +9,8 @@ export interface HttpAddress {
   readonly port: number;
   /** The host names and proxy origins at which clients reach the node, besides loopback. */
   readonly hosts: readonly string[];
+  /** Whether clients may also name the node by any IP address, as they do in a network without names. */
+  readonly allowsIps?: boolean;
   readonly tls: TlsFiles | undefined;
 }
 
@@ -24,17 +26,24 @@ export function tlsFiles(option: "http" | "mqtt" | "kafka", certificate?: string
 }
 
 /** Validates the HTTP settings. Returns undefined if `http` is not set. Throws MESH_E_BAD_OPTION. */
-export function httpAddress({ http, httpHosts = [], httpCertificate, httpKey }: Settings): HttpAddress | undefined {
+export function httpAddress(settings: Settings): HttpAddress | undefined {
+  const { http, httpHosts = [], httpCertificate, httpKey, httpPlain = false } = settings;
   if (http === undefined) return undefined;
   const { ip, port } = http;
   const hosts = httpHosts.map(hostOf);
   const tls = tlsFiles("http", httpCertificate, httpKey);
   const isLocal = isLoopback(ip);
-  if (!isLocal && tls === undefined && !hosts.some((host) => host.startsWith("https://")))
+  if (!isLocal && tls === undefined && !httpPlain && !hosts.some((host) => host.startsWith("https://")))
     throw bad(
-      `--http ${http.text} would send tokens unencrypted over the network. Add --http-certificate and --http-key, or name the TLS proxy before it: --http-host https://events.example.org`,
+      `--http ${http.text} would send tokens unencrypted over the network. Add --http-certificate and --http-key, or --http-plain if you trust the network, or name the TLS proxy before it: --http-host https://events.example.org`,
     );
-  return { ip, port, hosts: isLocal || ip === "0.0.0.0" || ip === "::" ? hosts : [...hosts, inUrl(ip)], tls };
+  return {
+    ip,
+    port,
+    hosts: isLocal || ip === "0.0.0.0" || ip === "::" ? hosts : [...hosts, inUrl(ip)],
+    tls,
+    ...(httpPlain && { allowsIps: true }),
+  };
 }
 
 /** Returns the addresses that clients should use. The server refuses any other name, except those of loopback. */

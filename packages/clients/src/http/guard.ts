@@ -6,6 +6,7 @@
  *   (`origins` in `clients.json`).
  */
 import type { IncomingMessage } from "node:http";
+import { isIP } from "node:net";
 import { hostsOf, isLoopbackHost } from "@meshwork/node/parts";
 import type { Client } from "../access/clients-file.js";
 import { ClientError } from "../errors.js";
@@ -13,12 +14,15 @@ import { ClientError } from "../errors.js";
 export class Guard {
   readonly #hosts = new Set<string>();
   readonly #origins = new Set<string>();
+  readonly #allowsIps: boolean;
 
   /**
    * `names` lists the names under which this server may be reached. Each is a host name, with or without a port, or the
-   * origin of a proxy, such as `https://shop.example`.
+   * origin of a proxy, such as `https://shop.example`. Allowing all IP addresses is safe, because DNS rebinding needs a
+   * name.
    */
-  constructor(names: readonly string[]) {
+  constructor(names: readonly string[], allowsIps = false) {
+    this.#allowsIps = allowsIps;
     for (const name of names) {
       const url = new URL(name.includes("://") ? name : `http://${name}`);
       for (const host of hostsOf(url)) this.#hosts.add(host);
@@ -30,6 +34,7 @@ export class Guard {
   checkHost({ headers }: IncomingMessage): void {
     const host = headers.host?.toLowerCase() ?? "";
     const bare = host.replace(/:\d{1,5}$/, "");
+    if (this.#allowsIps && isIP(bare.replace(/^\[(.*)\]$/, "$1"))) return;
     if (!isLoopbackHost(host) && !this.#hosts.has(host) && !this.#hosts.has(bare))
       throw new ClientError("MESH_E_BAD_HOST", JSON.stringify(host.slice(0, 200)));
   }

@@ -80,7 +80,7 @@ export class ClientServer {
     const { address } = options;
     this.#options = options;
     this.#connections = new Connections(options.shares);
-    this.#guard = new Guard(address.hosts);
+    this.#guard = new Guard(address.hosts, address.allowsIps);
     this.#certificate = address.tls && new Certificate(address.tls, "--http");
     const settings = {
       keepAliveTimeout: KEEP_ALIVE_MS,

@@ -158,6 +158,11 @@ export interface NodeOptions {
   /** A PEM file with the private key of the HTTP certificate. Default: MESH_HTTP_KEY, if that variable is set. */
   readonly httpKey?: string;
   /**
+   * Allows HTTP without TLS on addresses other than loopback. Everyone in that network can then read tokens and events. Default: MESH_HTTP_PLAIN if
+   * that variable is set, and otherwise false.
+   */
+  readonly httpPlain?: boolean;
+  /**
    * Forwards requests for an operation to an HTTP server of yours: `{ price: "http://127.0.0.1:5000/price" }`. See
    * docs/how-to/clients.md#answer-calls. Default: MESH_SERVE, if that variable is set.
    */

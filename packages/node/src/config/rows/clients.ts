@@ -43,6 +43,16 @@ export const HTTP = {
     help: "PEM file with the private key for --http-certificate",
     helpOrder: 170,
   },
+  httpPlain: {
+    kind: "switch",
+    variable: "MESH_HTTP_PLAIN",
+    unit: "0 or 1",
+    default: "0",
+    text: "Allows HTTP without TLS on addresses other than loopback. Everyone in that network can then read tokens and events.",
+    flag: "--http-plain",
+    help: "allow HTTP without TLS on addresses other than loopback",
+    helpOrder: 175,
+  },
   serve: {
     kind: "other",
     type: "Readonly<Record<string, string>>",
