@@ -54,6 +54,14 @@ export const NOTES: Readonly<Record<string, Notes>> = {
   "docs/internals/chaos.md": {
     skipped: [["needs the lab; tests/lab/faults.full.test.ts makes the same calls", PROGRAM]],
   },
+  "docs/how-to/certificates.md": {
+    skipped: [
+      [
+        "runs in tests/http-clients/certificates.test.ts",
+        ...commandsOf("docs/how-to/certificates.md").map(({ text }) => text),
+      ],
+    ],
+  },
   "docs/how-to/across-networks.md": {
     skipped: [
       [
