@@ -13,6 +13,8 @@ other_headers = {"read": {"Accept": "text/event-stream"}}
 @schemathesis.hook
 def before_load_schema(context, document):
     """Gives the schemas of streams the form that Schemathesis expects, so that it validates each event."""
+    # The stream of a page never ends.
+    del document["paths"]["/watch"]
     for path in document["paths"].values():
         for operation in path.values():
             content = operation["responses"].get("200", {}).get("content", {})
@@ -43,6 +45,8 @@ def before_call(context, case, kwargs):
         query.pop("mesh", None)
         if operation in TAKES_AN_EVENT:
             case.body, case.media_type = os.environ["EVENT"].encode(), "application/json"
+        if operation == "receipts":
+            case.body, case.media_type = {"ids": [json.loads(os.environ["EVENT"])["id"]]}, "application/json"
         if checksum % 4 == 0 and operation in other_headers:
             case.headers = {**(case.headers or {}), **other_headers[operation]}
     # Live streams and the streams of groups never end.

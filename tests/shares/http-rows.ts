@@ -143,6 +143,25 @@ export const HTTP_ROWS: readonly Row[] = [
         true,
       ),
   },
+  {
+    entrance: "POST /watch",
+    right: "read",
+    needs: ["history", "prices"],
+    lasts: either(TABLES, TOPICS),
+    inputs: (client, stand) => {
+      const most = (entry: object): Request => ["POST /watch", JSON.stringify({ watch: Array(64).fill(entry) })];
+      const requests: Requests = {
+        "the most histories": most({ topic: "history" }),
+        "the most tables": most({ table: "prices" }),
+        "a body with the most values": ["POST /watch", `{"watch":[${"{},".repeat(170_000)}{}]}`],
+      };
+      return inputsOf(client, stand, requests, true);
+    },
+  },
+  route("POST /topics/{topic}/receipts", "append", () => {
+    const body = JSON.stringify({ ids: Array.from({ length: 1_000 }, (_, n) => `${EVENT_ID}/${n + 1}`) });
+    return { "the most ids in unknown topics": (n) => [`POST /topics/greedy.t${n}/receipts`, body] };
+  }),
   route(
     "PUT /topics/{topic}/readers/{reader}",
     "read",

@@ -10,19 +10,22 @@ import { ClientGroups } from "./groups/client-groups.js";
 import type { HttpHost } from "./host.js";
 import type { Route } from "./http/route.js";
 import type { SharedProblems } from "./port-problems.js";
+import { OpenTables } from "./tables/open-tables.js";
 import { ClientTables } from "./tables/tables.js";
 import { appendRoute } from "./topics/append.js";
 import { Appended } from "./topics/appended.js";
 import { EventStreams } from "./topics/event-streams.js";
 import { readRoutes } from "./topics/read.js";
 import { Readers } from "./topics/readers.js";
+import { receiptsRoute } from "./topics/receipts.js";
+import { watchRoute } from "./watch/watch.js";
 
 export class HttpService {
   readonly routes: readonly Route[];
   readonly #streams: EventStreams;
   readonly #readers: Readers;
   readonly #groups: ClientGroups;
-  readonly #tables: ClientTables;
+  readonly #tables: OpenTables;
   readonly #appended: Appended;
 
   constructor(host: HttpHost, clients: ClientList, problems: SharedProblems) {
@@ -39,13 +42,15 @@ export class HttpService {
     this.#streams = streams;
     this.#readers = readers;
     this.#groups = groups;
-    this.#tables = new ClientTables(host);
+    this.#tables = new OpenTables(events);
     this.#appended = new Appended(clock);
     this.routes = [
       appendRoute(host, this.#appended),
       ...readRoutes({ host, clients, streams, readers, groups, problems }),
       ...groups.routes,
-      ...this.#tables.routes,
+      ...new ClientTables(host, this.#tables).routes,
+      receiptsRoute(host),
+      watchRoute({ host, clients, streams, tables: this.#tables, problems }),
     ];
     events.addStatus((key) => ({ clients: this.#appended.to(key) }));
     readers.carryOver().catch(() => {});

@@ -1,5 +1,6 @@
 /** Parses the query parameters of HTTP requests. */
 import { type MomentRules, type Quantity, readQuantity, readQueryMoment } from "@meshwork/base";
+import { isKeyFilter } from "@meshwork/protocol";
 import { ClientError } from "./errors.js";
 
 const bad = (name: string, value: string, wanted: string): ClientError =>
@@ -22,6 +23,13 @@ export function quantityIn(
   const value = readQuantity(kind, text, min, max);
   if (typeof value === "number") return value;
   throw bad(name, text, value.wanted);
+}
+
+/** Returns the parameter `key`. Throws MESH_E_INVALID_INPUT. */
+export function keyFilterIn(query: URLSearchParams): string | undefined {
+  const filter = textIn(query, "key");
+  if (filter === undefined || isKeyFilter(filter)) return filter;
+  throw new ClientError("MESH_E_INVALID_INPUT", `${JSON.stringify(filter.slice(0, 200))} is not a valid key filter`);
 }
 
 export function switchIn(query: URLSearchParams, name: string): boolean | undefined {

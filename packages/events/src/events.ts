@@ -43,6 +43,7 @@ import { Repeats } from "./programs/repeats.js";
 import { type SinkIdentity, SinkProgress } from "./programs/sink-progress.js";
 import { type WebhookIdentity, WebhookLedger } from "./programs/webhook-ledger.js";
 import { work } from "./programs/work.js";
+import { Receipts } from "./receipts/receipts.js";
 import { RosterClient } from "./sites/roster-client.js";
 import { SiteService } from "./sites/site-service.js";
 import type { Admitted } from "./sites/witness.js";
@@ -79,6 +80,7 @@ export class Events {
   readonly sites: Sites;
   /** Remembers the idempotency keys of programs and HTTP clients. */
   readonly repeats: Repeats;
+  readonly receipts: Receipts;
   readonly missed: MissedEvents;
   readonly #once: AppendOnce;
   readonly #topics: Topics;
@@ -109,6 +111,7 @@ export class Events {
     this.#status = new Status(topics);
     this.#status.add(async (key) => (topics.kept.has(key) ? { groups: await groups.progress.of(key) } : {}));
     this.#siteService = new SiteService(topics);
+    this.receipts = new Receipts(topics, (id) => this.#siteService.isRetired(id));
     this.#rosterClient = new RosterClient(topics, (call) => this.peerHandlers.requests[TOPIC_OPERATIONS.sites]!(call));
     this.sites = this.#rosterClient.sites;
     const { requests: ofTopics, streams } = new TopicPeerHandlers(topics, this.#status);
@@ -116,6 +119,7 @@ export class Events {
       ...ofTopics,
       [TOPIC_OPERATIONS.change]: (call) => serveChange(topics, this, call),
       [TOPIC_OPERATIONS.sites]: (call) => this.#siteService.serve(call),
+      [TOPIC_OPERATIONS.receipts]: (call) => this.receipts.serve(call),
       [TOPIC_OPERATIONS.goodbyes]: (call) => groups.goodbyes.serve(call),
       [TOPIC_OPERATIONS.time]: (call) => topics.clocks.serve(call),
       [TOPIC_OPERATIONS.losses]: (call) => topics.losses.serve(call),
@@ -314,7 +318,15 @@ export class Events {
   }
 
   sizes(): Record<string, number> {
-    const parts = [this.#topics, this.#topics.clocks, this.#tables, this.#derived, this.groups, this.#siteService];
+    const parts = [
+      this.#topics,
+      this.#topics.clocks,
+      this.#tables,
+      this.#derived,
+      this.groups,
+      this.#siteService,
+      this.receipts,
+    ];
     const own = { repeatedTopics: this.repeats.size, orderedTopics: this.#topics.programs.order.size };
     return Object.assign(own, ...parts.map((part) => part.sizes()));
   }

@@ -65,6 +65,8 @@ export class Appender {
    * when that query has ended. Undefined until an append starts the query.
    */
   #resuming: Promise<void> | undefined;
+  /** The keeper's answer to that query. */
+  #keptAtStart: Position | undefined;
   #askingAgain: Promise<void> | undefined;
   /** True until the keepers were asked, if the log has opened with keys in the future. Their times may have moved on. */
   #hasOldTimes: boolean;
@@ -153,12 +155,31 @@ export class Appender {
     return log.appendAfter(events, send).finally(endSending);
   }
 
+  /** Begins the query that precedes the first append, and resolves when it has ended. */
+  resume(): Promise<void> {
+    this.#resuming ??= this.#resumeNumbering();
+    return this.#resuming;
+  }
+
+  /** Whether a keeper has reported events of this node above the number `n` that the log lacks, as after a restore. */
+  lacksKeptEvents(n: number): boolean {
+    const { log, id } = this.#options;
+    const writer = writerOf(id);
+    return [this.#keptAtStart, ...this.#replicator.keepers.map((keeper) => this.#replicator.toldBy(keeper.id))].some(
+      (kept) => {
+        // A keeper can have the newest events of this process before this disk has them.
+        const newest = kept?.endsOf(writer).find(({ incarnation }) => incarnation === log.own.incarnation);
+        const lacking = kept === undefined ? [] : [...log.seen.lacks(kept.onlyWriter(writer))];
+        return lacking.some(([, of, [first, last]]) => first > n && !(of === newest?.incarnation && last === newest.n));
+      },
+    );
+  }
+
   /** Rejects if no event can be appended now. */
   async #prepare(timeoutMs: number): Promise<void> {
     const { keeps } = this.#options;
     if (!this.#isResumed) {
-      this.#resuming ??= this.#resumeNumbering();
-      await this.#resuming;
+      await this.resume();
     } else if (this.#askingAgain !== undefined || (!keeps && this.#refusal)) {
       this.#askingAgain ??= this.#askAgain();
       await this.#askingAgain;
@@ -240,6 +261,7 @@ export class Appender {
       // If this keeper does not answer or refuses, try the next keeper.
       const kept = await this.#ask(keeper, end.signal);
       if (kept === undefined) continue;
+      this.#keptAtStart = kept;
       if (!log.hasWritten || !this.#hasOldTimes) log.own.goOnAfter(kept);
       break;
     }

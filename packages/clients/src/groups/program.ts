@@ -160,7 +160,7 @@ export class Program {
       await share.turn();
       if (stream.signal.aborted) break;
       await stream.write(this.#nextPortion());
-      await stream.taken;
+      await stream.taken();
     }
     this.#isSending = false;
   }

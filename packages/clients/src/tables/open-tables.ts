@@ -2,7 +2,7 @@
  * Caches the tables that HTTP clients have opened. A table is charged to the client that opened it. If a client reaches
  * its limit, its own least recently used table is closed, never another client's table.
  *
- * `ClientTables` owns this cache and closes it. The pools `httpTables` and `stored` limit the number of tables and
+ * `HttpService` owns this cache and closes it. The pools `httpTables` and `stored` limit the number of tables and
  * their memory. A table is also closed after `IDLE_MS` without use.
  */
 
@@ -79,7 +79,10 @@ export class OpenTables {
       if (code !== "MESH_E_OVERLOADED" || (isOwn && !this.#closeOldestOf(user))) throw error;
       return this.use(request, topic, mesh, work);
     }
-    await work(table).finally(() => open.users--);
+    await work(table).finally(() => {
+      open.users--;
+      open.usedAtMs = this.#events.clock.nowMs();
+    });
   }
 
   #begin(user: User, key: string, topic: string, mesh: string | undefined): OpenTable {
@@ -113,7 +116,8 @@ export class OpenTables {
 
   #closeIdle(): void {
     const beforeMs = this.#events.clock.nowMs() - IDLE_MS;
-    for (const open of [...this.#open.values()]) if (open.usedAtMs < beforeMs) void this.#close(open);
+    for (const open of [...this.#open.values()])
+      if (open.users === 0 && open.usedAtMs < beforeMs) void this.#close(open);
   }
 
   close(): void {

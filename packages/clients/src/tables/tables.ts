@@ -1,24 +1,24 @@
 /**
  * Implements `/tables/{topic}` and `/tables/{topic}/{key}`, which read and change the newest value of each key.
  *
- * `HttpService` owns this object and closes it. `OpenTables` limits the number and size of the open tables.
+ * `HttpService` owns this object. `OpenTables` limits the number and size of the open tables.
  */
 
-import type { ServerResponse } from "node:http";
 import { MeshError } from "@meshwork/base";
-import { type HostClock, isJson, textsOf, withoutSpaces } from "@meshwork/events";
+import { isJson, textsOf, withoutSpaces } from "@meshwork/events";
 import type { TopicTable } from "@meshwork/node";
-import { isKeyFilter, keyMatcher } from "@meshwork/protocol";
 import { checkOfEvents, checkTopic, forbidden } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import type { HttpHost } from "../host.js";
-import { answer, COMMON_HEADERS, JSON_TYPE } from "../http/answer.js";
-import { holdText, noRoom, textOf } from "../http/body.js";
+import { answer, JSON_TYPE } from "../http/answer.js";
+import { holdText, textOf } from "../http/body.js";
 import type { Exchange, Parameter, Route } from "../http/route.js";
 import { quantityIn, textIn } from "../query.js";
-import { STUCK_MS } from "../topics/event-streams.js";
+import { warningHeader } from "../topics/warnings.js";
+import { changeOnce, type Store } from "./change-once.js";
 import { changed, checkIfMatch, isNamed } from "./conditions.js";
-import { OpenTables } from "./open-tables.js";
+import type { OpenTables } from "./open-tables.js";
+import { checkCaughtUp, sendTable } from "./send-table.js";
 
 /**
  * While a client's write to a table is in progress, it takes about this much memory in addition to the written value.
@@ -29,12 +29,13 @@ const CHANGE_BYTES = 4 * 1024;
  * an event, in a batch, as the table's string, and as a line for the table's file.
  */
 const VALUE_COPIES = 6;
-const PORTION_KEYS = 1_000;
-const PORTION_CHARS = 64 * 1024;
 const MAX_VALUE_BYTES = 1024 * 1024;
 const MESH: Parameter = { about: "The mesh of the table. Default: the node's own one." };
 const VALUE = { description: "Any JSON value." };
 const WITHOUT_COPIES = "The change is stored, but too few keepers have answered in time. It still arrives.";
+const ONCE = {
+  "Idempotency-Key": "A name of your choice for this change. A repeat with the same name changes nothing.",
+};
 const NO_COPY = "The node has never had the table, and reaches no keeper.";
 const STATE =
   "The header Mesh-Current is false if the node has not caught up with a keeper, and Mesh-Stale-Since then says since when changes may be missing. Mesh-Missed-Events is true if the keepers have lost or deleted events that the table never got.";
@@ -43,13 +44,9 @@ export class ClientTables {
   readonly #host: HttpHost;
   readonly #open: OpenTables;
 
-  constructor(host: HttpHost) {
+  constructor(host: HttpHost, open: OpenTables) {
     this.#host = host;
-    this.#open = new OpenTables(host.events);
-  }
-
-  get size(): number {
-    return this.#open.size;
+    this.#open = open;
   }
 
   get routes(): readonly Route[] {
@@ -62,8 +59,13 @@ export class ClientTables {
     name: "table",
     about: `All values by their keys, as one JSON object. ${STATE}`,
     query: { key: { about: "Only these keys, such as berlin/#." }, mesh: MESH },
-    answers: { 200: ["The values.", JSON_TYPE, { type: "object", additionalProperties: VALUE }], 503: [NO_COPY] },
-    run: (exchange) => this.#with(exchange, "read", (table) => sendAll(this.#host.clock, table, exchange)),
+    headers: { "If-None-Match": "The ETag of the values that the program has." },
+    answers: {
+      200: ["The values.", JSON_TYPE, { type: "object", additionalProperties: VALUE }],
+      304: ["The table has not changed."],
+      503: [NO_COPY],
+    },
+    run: (exchange) => this.#with(exchange, "read", (table) => sendTable(this.#host.clock, table, exchange)),
   };
 
   readonly #get: Route = {
@@ -105,7 +107,9 @@ export class ClientTables {
     headers: {
       "If-Match": "The ETag of the value that the change replaces.",
       "If-None-Match": "* if the key must be new.",
+      ...ONCE,
     },
+    answerHeaders: warningHeader("keys-lost"),
     takes: "The value.",
     answers: { 202: [WITHOUT_COPIES], 204: ["The value is stored."], 412: ["The value has changed since."] },
     run: async (exchange) => {
@@ -126,7 +130,8 @@ export class ClientTables {
       timeout: { about: "How long to wait for the copies, such as 10s." },
       mesh: MESH,
     },
-    headers: { "If-Match": "The ETag of the value to delete." },
+    headers: { "If-Match": "The ETag of the value to delete.", ...ONCE },
+    answerHeaders: warningHeader("keys-lost"),
     answers: { 202: [WITHOUT_COPIES], 204: ["The key has no value any more."], 412: ["The value has changed since."] },
     run: (exchange) => this.#with(exchange, "append", (table) => this.#change(exchange, table, undefined)),
   };
@@ -156,13 +161,16 @@ export class ClientTables {
       if (isNamed(headers, tag)) throw changed(key, tag);
     };
     const isConditional = (headers["if-match"] ?? headers["if-none-match"]) !== undefined;
-    let hasCopies = true;
-    await textsOf(table)
-      .set(key, text, options, isConditional ? check : undefined)
-      .catch((error) => {
-        if (!(error instanceof MeshError && error.code === "MESH_E_TIMEOUT")) throw error;
-        hasCopies = false;
-      });
+    const store: Store = async (more) => {
+      try {
+        await textsOf(table).set(key, text, { ...options, ...more }, isConditional ? check : undefined);
+        return true;
+      } catch (error) {
+        if (error instanceof MeshError && error.code === "MESH_E_TIMEOUT") return false;
+        throw error;
+      }
+    };
+    const hasCopies = await changeOnce(this.#host.events.repeats, exchange, { topic, key, text, options }, store);
     // Return an ETag only if the key still has the value that this client has set. Otherwise the ETag would belong to
     // another client's newer value, and this client's next If-Match would overwrite that value unseen.
     await share.turn();
@@ -171,12 +179,7 @@ export class ClientTables {
   }
 
   #checkRight({ client, params, query }: Exchange, right: "read" | "append"): void {
-    const [topic, mesh] = [params.topic!, textIn(query, "mesh")];
-    checkTopic(this.#host, client, right, topic, mesh);
-    // Refuse the read if the topic can hold failed events that this client may not see. A table cannot hide single
-    // events from a client.
-    if (right === "read" && checkOfEvents(this.#host, client, right, topic, mesh))
-      throw forbidden(client, right, topic);
+    checkTable(this.#host, client, right, params.topic!, textIn(query, "mesh"));
   }
 
   async #with(exchange: Exchange, right: "read" | "append", work: (table: TopicTable) => Promise<void>): Promise<void> {
@@ -196,65 +199,15 @@ export class ClientTables {
       await work(table);
     });
   }
-
-  close(): void {
-    this.#open.close();
-  }
 }
 
-/** Writes the table's values in chunks, as fast as the client reads them. */
-async function sendAll(
-  clock: HostClock,
-  table: TopicTable,
-  { response, query, share, onWritten }: Exchange,
-): Promise<void> {
-  const filter = textIn(query, "key");
-  if (filter !== undefined && !isKeyFilter(filter))
-    throw new ClientError("MESH_E_INVALID_INPUT", `${JSON.stringify(filter.slice(0, 200))} is not a valid key filter`);
-  checkCaughtUp(table);
-  const isWanted = filter === undefined ? () => true : keyMatcher(filter);
-  const entries = textsOf(table).entries(share);
-  if (!share.makeRoom()) throw noRoom(share);
-  response.writeHead(200, { ...COMMON_HEADERS, "content-type": JSON_TYPE });
-  let text = "{";
-  let separator = "";
-  let count = 0;
-  for (const [key, value] of entries) {
-    if (++count % PORTION_KEYS === 0) await share.turn();
-    if (!isWanted(key)) continue;
-    text += `${separator}${JSON.stringify(key)}:${value}`;
-    separator = ",";
-    if (text.length < PORTION_CHARS) continue;
-    const hasRoom = response.write(text);
-    text = "";
-    onWritten();
-    if (!hasRoom) await untilTaken(clock, response);
-    await share.turn();
-    if (response.destroyed) return;
-  }
-  response.end(`${text}}\n`);
-}
-
-/**
- * Resolves when the response has drained or closed. A client that reads nothing for `STUCK_MS` loses its connection.
- */
-function untilTaken(clock: HostClock, response: ServerResponse): Promise<void> {
-  return new Promise((resolve) => {
-    const cancelTimer = clock.inBackground(STUCK_MS, () => response.destroy());
-    const end = () => {
-      cancelTimer();
-      response.off("drain", end).off("close", end);
-      resolve();
-    };
-    if (response.destroyed) end();
-    else response.on("drain", end).on("close", end);
-  });
-}
-
-/** A program of the node may have opened the table with `from: "disk"`, before the node has ever had its values. */
-function checkCaughtUp(table: TopicTable): void {
-  if (textsOf(table).hasCaughtUp === false) throw new ClientError("MESH_E_NO_COPY");
-}
+/** Throws MESH_E_FORBIDDEN unless the client has this right to the table. */
+export const checkTable: typeof checkTopic = (host, client, right, topic, mesh) => {
+  checkTopic(host, client, right, topic, mesh);
+  // Refuse the read if the topic can hold failed events that this client may not see. A table cannot hide single events
+  // from a client.
+  if (right === "read" && checkOfEvents(host, client, right, topic, mesh)) throw forbidden(client, right, topic);
+};
 
 /** Returns the key's ETag, or undefined if the key has no value. */
 function tagOf(table: TopicTable, key: string): string | undefined {

@@ -266,7 +266,8 @@ function portionOf(lines: readonly Uint8Array[], from: number, moreBytes: number
   return { portion: lines.slice(from, end), bytes };
 }
 
-function wantedBy({ request, client, share, untilDone, params, query }: Exchange, nowMs: number): Wanted {
+/** Returns the name that the header Idempotency-Key gives to a request. Throws MESH_E_INVALID_INPUT. */
+export function requestNameIn({ request, client }: Pick<Exchange, "request" | "client">): RequestName | undefined {
   const given = request.headers[NAME_HEADER];
   const name = typeof given === "string" ? unquoted(utf8Of(given).trim()) : "";
   if (name.length > MAX_IDEMPOTENCY_KEY_CHARS)
@@ -274,6 +275,10 @@ function wantedBy({ request, client, share, untilDone, params, query }: Exchange
       "MESH_E_INVALID_INPUT",
       `the Idempotency-Key has more than ${MAX_IDEMPOTENCY_KEY_CHARS} characters`,
     );
+  return name === "" ? undefined : { client: client.name, name };
+}
+
+function wantedBy({ request, client, share, untilDone, params, query }: Exchange, nowMs: number): Wanted {
   const [delayMs, notBefore] = [
     quantityIn(query, "delay", "time"),
     timeIn(query, "notBefore", nowMs, { isAhead: true }),
@@ -292,7 +297,7 @@ function wantedBy({ request, client, share, untilDone, params, query }: Exchange
     delayMs,
     notBefore,
     headers: eventHeaders(request.headers),
-    name: name === "" ? undefined : { client: client.name, name },
+    name: requestNameIn({ request, client }),
   };
 }
 

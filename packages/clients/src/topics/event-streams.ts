@@ -15,7 +15,7 @@ import { CLIENT_LEFT } from "../errors.js";
 import { COMMON_HEADERS } from "../http/answer.js";
 import { cancelAtHalfClose } from "../http/half-close.js";
 import type { Exchange } from "../http/route.js";
-import { type Format, HEARTBEAT, MEDIA_TYPES } from "./event-lines.js";
+import { type Format, framed, HEARTBEAT, MEDIA_TYPES } from "./event-lines.js";
 
 const HEARTBEAT_MS = 15_000;
 /** A client that reads nothing for this long is disconnected, because it has gone or hangs. */
@@ -55,8 +55,7 @@ export class EventStream {
   events = 0;
   /** If the stream has a named reader, this position holds only the last event that the stream has sent. */
   lastEvent: Position | undefined;
-  /** Resolves when the response's write buffer has drained, or the client has disconnected. */
-  taken: Promise<void> = Promise.resolve();
+  #taken: Promise<void> = Promise.resolve();
 
   constructor(clock: HostClock, info: StreamInfo, { response, onWritten }: StreamExchange, format: Format) {
     this.#clock = clock;
@@ -74,6 +73,20 @@ export class EventStream {
     return this.#stop.signal;
   }
 
+  /** Whether `frame` uses the position of an event. */
+  get hasIds(): boolean {
+    return this.format === "sse";
+  }
+
+  frame(json: string, position: string | undefined): string {
+    return framed(json, this.format, position);
+  }
+
+  /** Resolves when the response's write buffer has drained, or the client has disconnected. */
+  taken(): Promise<void> {
+    return this.#taken;
+  }
+
   begin(): void {
     if (this.#response.headersSent) return;
     // Turn off buffering in proxies, which would delay live events.
@@ -83,7 +96,7 @@ export class EventStream {
   }
 
   /**
-   * Writes to the stream. Resolves with false if the client is slow. The caller must then await the promise `taken`,
+   * Writes to the stream. Resolves with false if the client is slow. The caller must then await `taken()`,
    * which resolves when the write buffer has drained.
    */
   async write(text: string): Promise<boolean> {
@@ -94,18 +107,20 @@ export class EventStream {
     const hasRoom = this.#response.write(Buffer.from(text));
     this.#onWritten();
     if (hasRoom) return true;
-    this.#stuckSinceMs = this.#clock.nowMs();
-    this.taken = once(this.#response, "drain", { signal: this.signal }).then(
-      () => {
-        this.#stuckSinceMs = undefined;
-      },
-      () => {},
-    );
+    // Several writers can wait for one drain, and a further write must not put off the time limit.
+    if (this.#stuckSinceMs === undefined)
+      this.#taken = once(this.#response, "drain", { signal: this.signal }).then(
+        () => {
+          this.#stuckSinceMs = undefined;
+        },
+        () => {},
+      );
+    this.#stuckSinceMs ??= this.#clock.nowMs();
     let cancelTimer = () => {};
     const late = new Promise<boolean>((resolve) => {
       cancelTimer = this.#clock.inBackground(PATIENCE_MS, () => resolve(false));
     });
-    return Promise.race([this.taken.then(() => true), late]).finally(cancelTimer);
+    return Promise.race([this.#taken.then(() => true), late]).finally(cancelTimer);
   }
 
   /** Stops the stream, because another program has taken over its named reader or the node is closing. */

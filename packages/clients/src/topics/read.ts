@@ -331,7 +331,7 @@ export function readRoutes({ host, clients, streams, readers, groups, problems }
 }
 
 const badBody = () => new ClientError("MESH_E_INVALID_INPUT", "the body holds no position of this topic");
-const badAfter = (text: string) =>
+export const badAfter = (text: string) =>
   new MeshError(
     "MESH_E_BAD_OPTION",
     `after is ${JSON.stringify(text.slice(0, 60))}; it must be the \`position\` of an event`,
@@ -342,7 +342,7 @@ const badAfter = (text: string) =>
  * `memory` reserved until the route handler returns, because the handler can hold the position even after its client
  * has left. Throws MESH_E_OVERLOADED, or the error that `invalid` returns.
  */
-async function admitted(
+export async function admitted(
   text: string,
   gate: PositionGate,
   share: Share,

@@ -6,7 +6,7 @@ import { Position } from "@meshwork/log";
 import type { TopicEvent } from "@meshwork/node";
 import type { EventCheck } from "../access/permissions.js";
 import type { HttpHost } from "../host.js";
-import { framed, lineOf } from "./event-lines.js";
+import { lineOf } from "./event-lines.js";
 import type { EventStream } from "./event-streams.js";
 import { beginningOf } from "./first-id.js";
 
@@ -23,9 +23,13 @@ const PAUSE_MS = 500;
 /**
  * Selects which events carry a `mark`. A named reader confirms an event with its `position` or its `mark`. With
  * "between", the last event of a batch has a position and the other events have a mark. With "only", each event has a
- * mark and none has a position.
+ * mark and none has a position. With "never", an event's JSON has neither, because its frame carries the position.
  */
-export type Marks = "none" | "between" | "only";
+export type Marks = "never" | "none" | "between" | "only";
+
+/** Takes the events of one read. It is a whole stream, or one entry of a stream with several topics. */
+export type Outlet = Pick<EventStream, "signal" | "events" | "hasIds" | "frame" | "write" | "taken"> &
+  Partial<Pick<EventStream, "info" | "lastEvent">>;
 
 export interface Sending {
   readonly marks: Marks;
@@ -57,7 +61,7 @@ export interface Sending {
  */
 export async function sendEvents(
   { clock, random }: Pick<HttpHost, "clock" | "random">,
-  stream: EventStream,
+  stream: Outlet,
   { marks, isRelative, check, idOf, openShare, read }: Sending,
 ): Promise<void> {
   let reached: Position | undefined;
@@ -91,7 +95,7 @@ export async function sendEvents(
       share.close();
     }
     if (end.signal.aborted && !stream.signal.aborted) await sleep(clock, PAUSE_MS * (1 + random.next()), stream.signal);
-    await stream.taken;
+    await stream.taken();
   }
 }
 
@@ -105,13 +109,13 @@ async function* checked(events: AsyncIterable<TopicEvent>, check: EventCheck): A
 /** Resolves with true when all events are sent, and with false if the client has stopped reading for now. */
 async function sendUntilSlow(
   events: AsyncIterable<TopicEvent>,
-  stream: EventStream,
+  stream: Outlet,
   { marks, idOf }: Pick<Sending, "marks" | "idOf">,
   share: Share,
   onSent: (last: ReadEvent) => void,
 ): Promise<boolean> {
   const iterator = events[Symbol.asyncIterator]();
-  const hasIds = stream.format === "sse" && marks !== "only";
+  const hasIds = stream.hasIds && marks !== "only";
   let idChars = 0;
   /**
    * Sends the next few events in one write. This is a separate function so that its variables go out of scope after
@@ -128,12 +132,12 @@ async function sendUntilSlow(
       const place = !event.more && marks !== "only" ? "position" : marks === "none" ? "none" : "mark";
       const id = hasIds && (!event.more || idChars <= SHORT_ID_CHARS) ? idOf(event) : undefined;
       idChars = id?.length ?? idChars;
-      text += framed(lineOf(event, place), stream.format, id);
+      text += stream.frame(lineOf(event, marks === "never" ? "none" : place), id);
       stream.events++;
       last = event;
     }
     if (last === undefined) return undefined;
-    if (stream.info.hasConfirmed !== undefined) {
+    if (stream.info?.hasConfirmed !== undefined) {
       stream.lastEvent = new Position();
       (last as ReadEvent).addTo(stream.lastEvent);
     }

@@ -98,6 +98,8 @@ interface KnownTopic {
   isStale: boolean;
   /** Until this monotonic time, a request may repeat an earlier one whose events the search of the log has not found. */
   unsureUntilMs: number;
+  /** Whether only the keepers have some recent events of this node, and with them their idempotency keys. */
+  isBehind?: () => boolean;
   readonly stopWatching: () => void;
   /** The clients that have recently used the topic. The topic is forgotten when this set is empty. */
   readonly clients: Set<string>;
@@ -157,6 +159,10 @@ export class Repeats {
     const done = request.running.then(() => {
       // The flag stays set, because the program may lose this answer and repeat the request.
       request.progress.mayBeDuplicate ||= isUnsure;
+      if (request.progress.lines === 0 && this.#known.get(topic.key)?.isBehind?.()) {
+        request.progress.mayBeDuplicate = true;
+        this.#options.report({ kind: "keys-lost", topic: topic.key });
+      }
       return work(request.progress);
     });
     request.running = done.then(ignore, ignore).then(() => request.calls--);
@@ -173,6 +179,15 @@ export class Repeats {
     const isMet = await topic.secureOwnEvents(wanted, this.#closing.signal);
     if (isMet) progress.confirm(lines, wanted.copies);
     return isMet;
+  }
+
+  /** Forgets the client's requests that have stored one of these events alone, so that a repeat stores it again. */
+  async forgetEvents(topic: Topic, client: string, events: readonly EventName[], share: Share): Promise<void> {
+    const names = new Set(events.map(({ incarnation, n }) => `${incarnation}/${n}`));
+    for (const [, request] of (await this.#of(topic, client, share)).get(client)?.entries() ?? []) {
+      const { lines, last } = request.progress;
+      if (lines === 1 && names.has(`${last?.incarnation}/${last?.n}`)) request.progress = new Progress(true);
+    }
   }
 
   /** Whether events have come back since this search of the log began, so that it may have missed their keys. */
@@ -247,6 +262,9 @@ export class Repeats {
     // Holds the time of each event that does not directly follow the event that was found before it.
     const afterGaps = new Map<number, number>();
     let next = 1;
+    let lastOld = 0;
+    const { clock } = this.#options;
+    const [oldMs, warnsUntilMs] = [clock.wallMs() - WARN_MS, clock.nowMs() + WARN_MS];
     if (before !== undefined) release(before);
     try {
       const deleted = await topic.deletedRequests();
@@ -258,6 +276,7 @@ export class Repeats {
         if (turn !== undefined) await turn;
         if (name.n !== next) afterGaps.set(name.n, timeMs);
         next = name.n + 1;
+        if (timeMs < oldMs) lastOld = name.n;
         this.#recall(known, name, event);
       }
       // The log may have deleted further events before the search reached them.
@@ -270,6 +289,8 @@ export class Repeats {
           `the node cannot read some of its events of ${topic.key} now, so it cannot recognise a repeated idempotency key; repeat the request`,
         );
       state.unsureUntilMs = await this.#unsureUntilMs(topic, afterGaps);
+      const lacksKeptEvents = await topic.watchKeptEvents(lastOld);
+      state.isBehind = () => clock.nowMs() < warnsUntilMs && lacksKeptEvents();
     } catch (error) {
       release(known);
       if (error instanceof MeshError || !isDiskFault(error)) throw error;

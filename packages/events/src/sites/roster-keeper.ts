@@ -84,6 +84,10 @@ export class RosterKeeper {
     return { rosterSites: sites.size, rosterBytes: bytes, rosterChanges: witness.size, ...watermarks.sizes() };
   }
 
+  isRetired(id: string): boolean {
+    return this.#parts.witness.viewOf(writerOf(id))?.site.state === "retired";
+  }
+
   #apply(change: DirectoryChange): void {
     const { topics, witness } = this.#parts;
     const { kind, entry } = change;

@@ -38,6 +38,11 @@ export class SiteService {
     void this.#open();
   }
 
+  /** Whether this node keeps the roster, and the roster lists the site as retired. */
+  isRetired(id: string): boolean {
+    return this.#keeper?.isRetired(id) === true;
+  }
+
   sizes(): Record<string, number> {
     return this.#keeper?.sizes() ?? {};
   }

@@ -17,7 +17,14 @@ import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { appendTo, type Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
-import { checkedCopies, checkedLabels, checkedTimeout, checkKey, reportUnknown } from "../values/arguments.js";
+import {
+  checkedCopies,
+  checkedLabels,
+  checkedTimeout,
+  checkKey,
+  HAS_OWN_REQUEST_NAME,
+  reportUnknown,
+} from "../values/arguments.js";
 import { CatchUp } from "./catch-up.js";
 import { jsonTextOf } from "./json-text.js";
 import { checkOf, type IdCheck, KeyChanges } from "./key-changes.js";
@@ -27,6 +34,12 @@ export type Opening = Pick<TableOptions, "from" | "timeoutMs">;
 
 /** While a table is current and nothing changes, its file records that only this often, to spare the disk. */
 const RECORD_CURRENT_MS = 600_000;
+
+/**
+ * An internal option of a change whose headers have this node's own idempotency key. Its function is called when the
+ * change is on the disk. No keeper gets such a change earlier, because the node must know each key that a keeper has.
+ */
+export const ON_NAMED_CHANGE: unique symbol = Symbol("onNamedChange");
 
 export class OpenTable {
   readonly view: TableView;
@@ -326,14 +339,15 @@ export class OpenTable {
   async set(
     key: string,
     body: Uint8Array | undefined,
-    options: TableSetOptions = {},
+    options: TableSetOptions & { readonly [ON_NAMED_CHANGE]?: (name: EventName) => void } = {},
     check: IdCheck | undefined = checkOf(key, options),
   ): Promise<void> {
     const host = this.#host;
     checkKey(key);
     reportUnknown(host, "set", options, ["copies", "timeoutMs", "headers", "ifId"]);
     const copies = checkedCopies(options);
-    const labels = checkedLabels(host.clock, { key, headers: options.headers });
+    const isNamed = ON_NAMED_CHANGE in options;
+    const labels = checkedLabels(host.clock, { key, headers: options.headers, [HAS_OWN_REQUEST_NAME]: isNamed });
     const text = body && jsonTextOf(body);
     // Refuse a client's value if it would push the table over its limits, because the table would then fail for all its
     // readers. Values from the node's own programs are not checked. Such a program chooses its own limits when it opens
@@ -356,11 +370,15 @@ export class OpenTable {
             // memory. When the table is reopened, it finds the change in the log.
             if (this.#stop.signal.aborted) this.view.restore(change, body?.length ?? 0);
             else this.view.apply(change, body?.length ?? 0);
+            options[ON_NAMED_CHANGE]?.({ incarnation, n });
             whenStored();
             onEnd();
           };
           const topic = AS_OPERATOR in options ? this.#topic : this.#programs.viewOf(this.#topic);
-          return appendTo(topic, encodeEvent({ ...labels, changedAtMs, body }), { ...copies, hooks: { onStored } });
+          return appendTo(topic, encodeEvent({ ...labels, changedAtMs, body }), {
+            ...copies,
+            hooks: { onStored, staysUntilStored: isNamed },
+          });
         },
         this.#changeTimes()?.earliestMsOf(key),
       );

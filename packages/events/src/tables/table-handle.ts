@@ -10,6 +10,7 @@ import { parsed } from "./json-text.js";
 import type { IdCheck } from "./key-changes.js";
 import type { OpenTable } from "./open-table.js";
 import type { TableView } from "./table-view.js";
+import { REFERENCE_BYTES, TableUpdates } from "./updates.js";
 
 /**
  * The property through which a table offers its values as JSON strings (`TableTexts`). The command-line tool loads its
@@ -17,13 +18,11 @@ import type { TableView } from "./table-view.js";
  */
 const TEXTS: unique symbol = Symbol.for("meshwork.tableTexts");
 
-/** The memory that a list of a table's entries takes for each entry. */
-const REFERENCE_BYTES = 16;
-
 /** A table's values as JSON texts, for programs that are not written in JavaScript. */
 export interface TableTexts {
   /** False if the node has never got the whole table, so that a missing key may well exist. */
   readonly hasCaughtUp?: boolean;
+  readonly updates?: TableUpdates;
   get(key: string): string | undefined;
   /** Returns a snapshot of the table's entries. The snapshot's memory counts towards `share`. */
   entries(share?: Share): Iterable<[key: string, text: string]>;
@@ -53,6 +52,7 @@ export class TableHandle<T> implements TopicTable<T> {
     const view = this.#view;
     return {
       hasCaughtUp: this.#table.hasCaughtUp,
+      updates: new TableUpdates(view),
       get: (key) => view.values.get(key)?.text,
       entries: (share) => {
         const list = view.list();
@@ -159,6 +159,9 @@ export function textsOf(table: TopicTable): TableTexts {
   };
   return (table as Partial<TableHandle<unknown>>)[TEXTS] ?? ofValues;
 }
+
+/** Takes a table of `Events.table`. */
+export const updatesOf = (table: TopicTable): TableUpdates => textsOf(table).updates!;
 
 function* textEntries(changes: Iterable<Change>): Generator<[key: string, text: string]> {
   for (const change of changes) yield [change.key, change.text!];

@@ -16,6 +16,7 @@ import { ChangeList, type HeldChange, heldChange } from "./packed-changes.js";
 import { PackedValues } from "./packed-values.js";
 import { TableFile } from "./table-file.js";
 import { tableFileOf, tablesFolderOf } from "./table-names.js";
+import { Versions } from "./versions.js";
 
 export interface TableLimits {
   readonly maxKeys: number;
@@ -36,6 +37,7 @@ type Listener = (key: string, text: string | undefined) => void;
 
 export class TableView {
   readonly file: TableFile;
+  readonly versions = new Versions();
   readonly #host: Pick<EventsHost, "clock" | "report">;
   readonly #topic: string;
   #limits: TableLimits;
@@ -66,6 +68,7 @@ export class TableView {
         return maxKeys();
       },
       onCount: (count, change) => {
+        if (!change.isDeletion) this.versions.count(count, change);
         this.#list = undefined;
         if (this.#memoryBytes !== undefined) this.#memoryBytes += count * memoryOf(change.key, change.text ?? "");
       },

@@ -7,10 +7,12 @@
  * 2. The topic must have a keeper, and no keeper may compact it, because compaction deletes only whole batches.
  * 3. A node that has gone still counts for some time. Nothing is forgotten while no keeper runs.
  *
+ * Receipts also use this memory of keepers, to wait for a keeper that is away.
+ *
  * `Topics` owns this class. It holds at most one entry for each member and leaf, and `MAX_REMEMBERED` more.
  */
 import { SmallFile } from "@meshwork/log";
-import { type DirectoryEntry, isLocalTopic, parseTopicKey, patternOf } from "@meshwork/protocol";
+import { type DirectoryEntry, isLocalTopic, keepsTopic, parseTopicKey, patternOf } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
 import type { KeptSet } from "./kept-set.js";
 
@@ -73,6 +75,13 @@ export class BatchWidths {
     return hasKeeper;
   }
 
+  /** Returns the topic's keepers that have gone, but still count. */
+  awayKeepersOf(key: string): string[] {
+    const { mesh, name } = parseTopicKey(key);
+    const keepsIt = (known: Known) => known.mesh === mesh && !isLocalTopic(key) && keepsTopic(known.keeps, name);
+    return [...this.#known].flatMap(([id, known]) => (keepsIt(known) && !this.#host.members.byId(id) ? id : []));
+  }
+
   #learn({ id, mesh, record }: DirectoryEntry): void {
     const { self, members } = this.#host;
     const { keeps = [], compacts = [], readsExcerpts, knowsEarlierReaders: knowsEarlier = false } = record;
@@ -97,7 +106,7 @@ export class BatchWidths {
     members.setKnowsEarlierReaders?.(knowsEarlier);
   }
 
-  /** Forgets the nodes that have been gone for long. Only a node that writes events stores what it knows. */
+  /** Forgets the nodes that have been gone for long. Only a node that writes or keeps events stores what it knows. */
   tick(isWriter: boolean): void {
     const { members, clock } = this.#host;
     const all = [...this.#known].sort(([, one], [, other]) => weightOf(other) - weightOf(one));
@@ -114,7 +123,7 @@ export class BatchWidths {
       }
     }
     this.#announce();
-    if (this.#isStored || !isWriter) return;
+    if (this.#isStored || !(isWriter || this.#kept.names.length > 0)) return;
     try {
       this.#file.write(all.filter(([id]) => this.#known.has(id)).slice(0, MAX_REMEMBERED));
       this.#isStored = true;

@@ -103,6 +103,11 @@ export interface Topic {
   /** Resolves with true if a keeper that answers soon has newer events of this node than this disk, as after a restore. */
   isBehindKeepers(): Promise<boolean>;
   /**
+   * Waits for the keepers as the first append does. Resolves with a function that tells, without a message, whether they
+   * have reported events of this node above the number `n` that this disk lacks.
+   */
+  watchKeptEvents(n: number): Promise<() => boolean>;
+  /**
    * Resolves with true when the events that this node has stored so far are synced, and `copies` keepers have confirmed
    * them. Resolves with false after the timeout, or when the signal aborts.
    */
@@ -285,6 +290,12 @@ export class TopicHandle implements Topic {
   async isBehindKeepers(): Promise<boolean> {
     const { replicator } = await this.#parts.replicas.open(this.key);
     return replicator.appender.isBehindKeepers();
+  }
+
+  async watchKeptEvents(n: number): Promise<() => boolean> {
+    const { appender } = (await this.#parts.replicas.open(this.key)).replicator;
+    await appender.resume();
+    return () => appender.lacksKeptEvents(n);
   }
 
   async secureOwnEvents(wanted: Pick<Appending, "copies" | "timeoutMs">, signal: AbortSignal): Promise<boolean> {

@@ -121,7 +121,7 @@ export class Topics {
   readonly retentionClock: RetentionClock;
   readonly partialBatches: PartialBatches;
   readonly #unopened: UnopenedTopics;
-  readonly #widths: BatchWidths;
+  readonly widths: BatchWidths;
   readonly #linked: LinkedTopics;
   readonly #searches: ArchiveSearches;
   readonly #indexCache = new IndexCache();
@@ -189,14 +189,14 @@ export class Topics {
     });
     this.retentionClock = this.clocks.retention;
     this.partialBatches = new PartialBatches(host.clock, host.shares.own);
-    this.#widths = new BatchWidths(host, kept);
+    this.widths = new BatchWidths(host, kept);
     const context: ReplicaContext = {
       partialBatches: this.partialBatches,
       retentionClock: this.retentionClock,
       ...{ host, kept, realms, rules, family, passes, folders, keepers, fileBytes, archiveEveryMs },
       isKeeper: (key) => rights.isKeeper(key),
       // Keepers compact most of the topics that hold internal records, and do not announce that.
-      mayWiden: (key) => !this.at(key).mayBeCompanion && this.#widths.mayWiden(key),
+      mayWiden: (key) => !this.at(key).mayBeCompanion && this.widths.mayWiden(key),
       hasSeenBucket: () => replicas.opened.some(({ archive }) => archive?.hasSeenBucket),
       keepOpen: (key) => replicas.open(key),
       indexCache: this.#indexCache,
@@ -434,7 +434,7 @@ export class Topics {
     if (checksFiles) this.#retry();
     this.clocks.tick(this.replicas.opened.reduce((sum, { log }) => sum + log.writtenBytes, 0));
     this.partialBatches.tick();
-    this.#widths.tick(this.#isWriter);
+    this.widths.tick(this.#isWriter);
     for (const replica of this.replicas.opened) {
       const { activity, archive, log, unconfirmed } = replica;
       replica.applyLimits();
@@ -476,7 +476,7 @@ export class Topics {
       topicDeflatingBytes: this.host.network.deflater?.waitingBytes ?? 0,
       topicSlowKeepers: this.host.network.slowPeers ?? 0,
       topicGroupCopies: this.groupCopies?.size ?? 0,
-      topicKnownNodes: this.#widths.size,
+      topicKnownNodes: this.widths.size,
       topicClaims: this.claims.size,
       topicHeldBytes: this.host.shares.pool("memory").taken,
       topicReadings: this.readings.size,
@@ -519,8 +519,8 @@ export class Topics {
     this.#cancelReport();
     this.rules.stop();
     this.keepers.stop();
-    this.#widths.stop();
-    this.#widths.tick(this.#isWriter);
+    this.widths.stop();
+    this.widths.tick(this.#isWriter);
     if (this.groupCopies !== undefined) await this.groupCopies.close();
     await Promise.all([this.scrub.close(), this.removals.close(), this.replicas.close()]).finally(() =>
       this.retentionClock.close(),

@@ -51,6 +51,8 @@ export const TOPIC_OPERATIONS = {
   sites: "mesh.topic.sites",
   /** Tells a keeper of lost events, asks it who may still have them, or accepts their loss. */
   losses: "mesh.topic.losses",
+  /** Asks a keeper or a writer which of some events it has. */
+  receipts: "mesh.topic.receipts",
   /** Compares this machine's clock with that of a keeper. */
   time: "mesh.topic.time",
 } as const;

@@ -92,7 +92,17 @@ export const JUDGES = {
    * An HTTP reader skips no event, and an export that ends without an error has its node's events. A repeated
    * Idempotency-Key stores nothing twice, and gets the same answer. No valid request fails for ever.
    */
-  http: ["skipped", "short-export", "stored-twice", "repeat-refused", "wrong-id", "lost", "failed"],
+  http: [
+    "skipped",
+    "short-export",
+    "stored-twice",
+    "repeat-refused",
+    "wrong-id",
+    "wrong-receipt",
+    "wrong-table",
+    "lost",
+    "failed",
+  ],
   /**
    * At a Kafka port, an offset names one record, and a record keeps its offset. A consumer has to go back only after
    * damage, a restore or a deletion.

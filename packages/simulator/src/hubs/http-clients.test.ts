@@ -7,8 +7,11 @@ import { runHubs } from "./run-hubs.js";
 import { HubWorld } from "./world.js";
 
 test.each([
-  ["confirm-only-what-was-sent", 3, "http/skipped"],
+  ["confirm-only-what-was-sent", 5, "http/skipped"],
   ["recall-keys", 3, "http/stored-twice"],
+  ["absent-only-if-certain", 3, "http/wrong-receipt"],
+  ["kept-only-at-keeper", 5, "http/wrong-receipt"],
+  ["send-each-change", 3, "http/wrong-table"],
 ] as const)("without the rule %s, seed %i shows %s", async (omit, seed, verdict) => {
   // Run no MQTT devices, so that a change of the hub does not change what these seeds do.
   for (const name of ["onStart", "step", "finish"] as const)

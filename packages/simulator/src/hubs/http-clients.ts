@@ -11,6 +11,7 @@ import type { Workload } from "../events/stage.js";
 import type { Sale } from "../events/writers.js";
 import { HttpPorts } from "./http-port.js";
 import { HttpReader, READER_KINDS } from "./http-readers.js";
+import { HttpTill } from "./http-till.js";
 import { HttpWriters } from "./http-writers.js";
 import { type HubWorld, TOPICS } from "./world.js";
 
@@ -20,6 +21,7 @@ export class HttpClients implements Workload {
   readonly #ports: HttpPorts;
   readonly #writers: HttpWriters;
   readonly #readers: readonly HttpReader[];
+  readonly #till: HttpTill;
 
   constructor(world: HubWorld) {
     const random = world.random.fork();
@@ -27,6 +29,7 @@ export class HttpClients implements Workload {
     if (random.chance(0.5)) world.addMachine(LEAF, { leaf, fileBytes: world.plan.fileBytes });
     this.#ports = new HttpPorts(world, random);
     this.#writers = new HttpWriters(this.#ports);
+    this.#till = new HttpTill(this.#ports, this.#writers);
     this.#readers = random.sample(READER_KINDS, 2).map((kind) => new HttpReader(this.#ports, this.#writers, kind));
   }
 
@@ -39,6 +42,7 @@ export class HttpClients implements Workload {
     if (world.plan.faults.includes("disconnect") && random.chance(0.03)) world.mesh.forgetPort(LEAF);
     this.#writers.step();
     for (const reader of this.#readers) reader.step();
+    this.#till.step();
   }
 
   async finish(): Promise<void> {
@@ -60,6 +64,7 @@ export class HttpClients implements Workload {
       return behind.flatMap((reader) => reader.skipped(events)).length;
     }, FIND_HOME_MS);
     for (const reader of readers) reader.judge(events);
+    await this.#till.judge(events);
   }
 }
 

@@ -25,3 +25,10 @@ export const RESUMES: Guarantee<OwedEvent> = {
 };
 
 export const EXPORT_IS_COMPLETE: Guarantee<undefined> = { promise: "http-export", excuses: [] };
+
+export const RECEIPT_IS_TRUE: Guarantee<{ readonly mayBeLostSince: boolean }> = {
+  promise: "http-receipts",
+  excuses: [{ exception: "http-receipts/one-copy", applies: ({ mayBeLostSince }) => mayBeLostSince }],
+};
+
+export const WATCH_MISSES_NOTHING: Guarantee<undefined> = { promise: "http-watch", excuses: [] };

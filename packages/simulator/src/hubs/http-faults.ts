@@ -1,7 +1,7 @@
 /** Deliberate bugs of the HTTP routes, which prove that the judges of readers and of idempotency keys notice something. */
 import { Readers } from "@meshwork/clients/service";
 import { Repeats } from "@meshwork/events";
-import { type Restore, replace } from "@meshwork/events/testing";
+import { Evidence, type Restore, replace, Versions } from "@meshwork/events/testing";
 
 export const HTTP_FAULTS = {
   // A confirmation also covers each writer's next event.
@@ -24,9 +24,22 @@ export const HTTP_FAULTS = {
               deletedRequests: async () => [],
               lastAbsentOwnEvent: async () => 0,
               onOwnEventsRestored: () => () => {},
+              watchKeptEvents: async () => () => false,
               async *ownEvents() {},
             }),
             ...rest,
           ),
     ),
+  // A node takes silence for absence.
+  "absent-only-if-certain": () =>
+    replace(
+      Evidence,
+      "receiptOf",
+      (receiptOf) => (event) => (receiptOf(event) === "unknown" ? "absent" : receiptOf(event)),
+    ),
+  // A node takes its own disk for that of a keeper.
+  "kept-only-at-keeper": () =>
+    replace(Evidence, "receiptOf", (receiptOf) => (event) => (receiptOf(event) === "here" ? "kept" : receiptOf(event))),
+  // The update of a table lacks one key.
+  "send-each-change": () => replace(Versions, "keysSince", (keysSince) => (version) => keysSince(version)?.slice(1)),
 } satisfies Record<string, () => Restore>;

@@ -29,7 +29,7 @@ const CLIENT: Client = {
 type PortWorld = Pick<HubWorld, "log" | "find" | "call">;
 
 export interface HttpRequest {
-  readonly method: "GET" | "POST" | "PUT";
+  readonly method: "GET" | "POST" | "PUT" | "DELETE";
   readonly url: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
@@ -149,6 +149,8 @@ class VirtualResponse extends EventEmitter {
 }
 
 export class HttpPort {
+  /** The client as the node knows it now. A test can take its rights away, or remove it. */
+  client: Client | undefined = CLIENT;
   readonly #world: PortWorld;
   readonly #random: Random;
   readonly #node: VirtualNode;
@@ -166,7 +168,7 @@ export class HttpPort {
     this.#node = node;
     this.#service = new HttpService(
       host,
-      { has: () => true, now: () => CLIENT },
+      { has: () => true, now: () => this.client },
       new PortProblems(host.problems, `clients of ${node.name}`, {}),
     );
     this.#router = new Router(this.#service.routes);

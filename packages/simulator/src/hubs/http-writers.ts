@@ -39,7 +39,7 @@ export class HttpWriters {
   readonly #ports: HttpPorts;
   readonly #orders: Order[] = [];
   /** The ids that the answers have named, each with the serial number of its event. */
-  readonly #answers: [serial: number, id: string][] = [];
+  readonly answers: [serial: number, id: string][] = [];
 
   constructor(ports: HttpPorts) {
     this.#ports = ports;
@@ -116,7 +116,7 @@ export class HttpWriters {
       world.find("http/repeat-refused", `${machine} takes the repeated ${key} for another request`);
     for (const serial of isStored ? serials : serials.slice(0, stored))
       this.offered[serial]!.storedAtMs ??= world.nowMs;
-    if (isStored && last !== undefined) this.#answers.push([serials.at(-1)!, last]);
+    if (isStored && last !== undefined) this.answers.push([serials.at(-1)!, last]);
     return isStored;
   }
 
@@ -155,7 +155,7 @@ export class HttpWriters {
     for (const { id, json } of events) ids.set(json().serial, [...(ids.get(json().serial) ?? []), id]);
     for (const [serial, [stored, again]] of ids) {
       const { order, hadLostKey } = this.offered[serial]!;
-      const wrongId = this.#answers.find(([each, id]) => each === serial && id !== stored)?.[1];
+      const wrongId = this.answers.find(([each, id]) => each === serial && id !== stored)?.[1];
       const hasWarnedOfLostKey = hadLostKey === true && order.wasWarned === true;
       if (!world.cases.violates(STORED_ONCE, { hasWarnedOfLostKey }, (again ?? wrongId) !== undefined)) continue;
       if (again !== undefined)

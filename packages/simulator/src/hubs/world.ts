@@ -7,8 +7,8 @@ import { drawPlan, type HubPlan } from "./plan.js";
 
 export const NEVER = Number.POSITIVE_INFINITY;
 
-/** The hubs store MQTT messages in `mqtt`. HTTP clients use `http`, which the hubs keep too. */
-export const TOPICS = { mqtt: "devices", http: "sales" } as const;
+/** The hubs store MQTT messages in `mqtt`. HTTP clients use `http` and `prices`, which the hubs keep too. */
+export const TOPICS = { mqtt: "devices", http: "sales", prices: "prices" } as const;
 
 export class HubWorld extends Stage<HubPlan> {
   readonly mainTopic: string;
@@ -27,7 +27,7 @@ export class HubWorld extends Stage<HubPlan> {
       [TOPICS.mqtt]: { days: 30 },
       [`${TOPICS.mqtt}.retained`]: { compact: true },
       [`${TOPICS.mqtt}.sessions`]: { compact: true },
-      ...(hasHttp && { [TOPICS.http]: {} }),
+      ...(hasHttp && { [TOPICS.http]: {}, [TOPICS.prices]: { compact: true } }),
     };
     for (let n = 1; n <= hubs; n++) this.addMachine(`hub${n}`, { keep, fileBytes });
     if (hasHttp) this.addMachine("node1", { fileBytes });
