@@ -39,6 +39,11 @@ export class LogIntegrity {
     return this.#files.checkMissing();
   }
 
+  /** If a read-only disk has refused the last write, this tries the disk again, and calls `onWritten` if it works. */
+  checkWritable(): Promise<void> {
+    return this.#files.checkWritable();
+  }
+
   /** Repairs the files that list the log's deleted and lost events. Resolves with the names of the damaged files. */
   restoreRecords(): Promise<string[]> {
     return this.#files.restoreRecords();

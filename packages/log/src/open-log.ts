@@ -41,8 +41,6 @@ export interface LogOptions
   readonly stamp?: (incarnation: string, first: number) => number;
   /** Called when the node `id` was cloned together with its memory, and both clones write events. */
   readonly onCopied?: (id: string) => void;
-  /** Called after each write of events, with the error if the write has failed. */
-  readonly onWritten?: (error?: Error) => void;
   /** Without this option, the log stores each event as it is, whatever the times of its key's earlier changes. */
   readonly changeTimes?: ChangeTimesOptions | undefined;
 }

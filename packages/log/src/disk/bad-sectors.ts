@@ -64,6 +64,7 @@ export class BadSectors {
     return {
       size: () => file.size(),
       modifiedMs: () => file.modifiedMs(),
+      identity: async () => file.identity?.(),
       read: (from, length, into) => this.#read(name, file, from, length, into),
       write: (bytes, at) => file.write(bytes, at),
       truncate: (size) => file.truncate(size),

@@ -62,6 +62,7 @@ export class DeferredSyncs implements Disk {
     return {
       size: () => file.size(),
       modifiedMs: () => file.modifiedMs(),
+      identity: async () => file.identity?.(),
       read: (from, length, into) => file.read(from, length, into),
       write: (bytes, at) => {
         hasChanged = true;

@@ -35,6 +35,8 @@ export interface DiskFile {
   size(): Promise<number>;
   /** Returns the time of the last write to the file, by this machine's clock. */
   modifiedMs(): Promise<number>;
+  /** Returns a value that is the same for two open handles only if they belong to the same file, such as its inode. */
+  identity?(): Promise<unknown>;
   /**
    * Returns fewer than `length` bytes if the file ends earlier. Rejects if the disk cannot read them. The result may
    * use the memory of `into`, which must have at least `length` bytes.
@@ -246,6 +248,10 @@ class NodeFile implements BufferedFile {
 
   async modifiedMs(): Promise<number> {
     return (await this.#handle.stat()).mtimeMs;
+  }
+
+  async identity(): Promise<bigint> {
+    return (await this.#handle.stat({ bigint: true })).ino;
   }
 
   async read(from: number, length: number, into?: Buffer): Promise<Buffer> {

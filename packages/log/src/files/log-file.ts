@@ -15,7 +15,7 @@ import {
   MAX_BATCH_BYTES,
   Views,
 } from "../batches/batch.js";
-import { type Disk, type DiskFile, withFile } from "../disk/disk.js";
+import type { Disk, DiskFile } from "../disk/disk.js";
 import type { Incarnations } from "../positions/incarnations.js";
 import type { Position } from "../positions/position.js";
 import { decodePosition, encodePosition } from "../positions/position-text.js";
@@ -175,12 +175,6 @@ export async function withLogFile<T>(disk: LogDisk, name: string, work: (file: O
   } finally {
     await file.close();
   }
-}
-
-/** Whether somebody has put a shorter file, such as an older copy, in the place of the file that is open as `handle`. */
-export async function isReplaced(disk: LogDisk, { name, size }: LogFile, handle: DiskFile): Promise<boolean> {
-  const namedSize = await withFile(disk, name, (file) => file.size()).catch(() => size);
-  return namedSize < size && (await handle.size()) >= size;
 }
 
 /**

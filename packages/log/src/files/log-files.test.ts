@@ -113,6 +113,54 @@ test("a log restores its last file if somebody has replaced it with an older cop
   expect(await textsOf(await openLog(disk))).toEqual(["before", "after"]);
 });
 
+test.each([
+  ["an equal copy", ""],
+  ["a longer file", "events from a backup"],
+])("a log restores its last file if %s has replaced it, and keeps that file aside", async (_, more) => {
+  const { disk, log, name, backup } = await withDeletedFile();
+  const replacement = Buffer.concat([backup, Buffer.from(more)]);
+  await disk.create(name, replacement);
+  await log.integrity.checkMissing();
+  await log.append(Buffer.from("after"));
+  expect(await textsOf(await openLog(disk.copy()))).toEqual(["before", "after"]);
+  expect(disk.bytesOf("0000000001.000001.aside")).toEqual(replacement);
+});
+
+test.each<[string, (disk: SimulatedDisk, name: string) => void, number]>([
+  ["emptied", (disk, name) => disk.cut(name, 0), 0],
+  ["emptied just before a write", (disk, name) => disk.cut(name, 0), 1],
+  ["cut", (disk, name) => disk.cut(name, 0.9), 0],
+  ["overwritten", (disk, name) => disk.bytesOf(name).reverse(), 0],
+])("a log notices without a reader that its last file was %s", async (_, harm, writes) => {
+  const disk = newDisk();
+  const onDamage = vi.fn();
+  const [till, office] = [await openLog(newDisk()), await openLog(disk, { id: testId(9), onDamage })];
+  const sell = () => till.append(Buffer.from(`sale ${till.seen.count}`)).then(() => copyLog(till, office));
+  for (let n = 0; n < 3; n++) await sell();
+  harm(disk, office.fileNames[0]!);
+  if (writes > 0) await sell();
+  await office.integrity.checkMissing();
+  await office.integrity.countLosses();
+  expect(onDamage).toHaveBeenCalledOnce();
+  await sell();
+  expect((await textsOf(await openLog(disk.copy(), KEEPER))).sort()).toEqual(await textsOf(till));
+});
+
+test.each([0, 1])("a log with %i events notices without a write that its disk is writable again", async (events) => {
+  const disk = newDisk();
+  const onWritten = vi.fn();
+  const log = await openLog(disk, { onWritten });
+  if (events > 0) await log.append(Buffer.from("before"));
+  disk.isReadOnly = true;
+  await expect(log.append(Buffer.from("refused"))).rejects.toThrow("EROFS");
+  await log.integrity.checkWritable();
+  expect(onWritten).toHaveBeenLastCalledWith(expect.any(Error));
+  disk.isReadOnly = false;
+  await log.integrity.checkWritable();
+  expect(onWritten).toHaveBeenLastCalledWith();
+  expect(await textsOf(await openLog(disk.copy()))).toHaveLength(events);
+});
+
 test("a live reader goes on in the restored file, after each deletion", async () => {
   const disk = newDisk();
   const log = await openLog(disk);

@@ -19,16 +19,17 @@ import { BoundWriter, type EndBound } from "./end-bound.js";
 import { nextName, sequenceOf } from "./file-names.js";
 import { Following } from "./following.js";
 import { Indexes, indexHeadOf } from "./indexes.js";
-import { type Damage, encodeFileHead, isReplaced, type LogDisk, type LogFile, withLogFile } from "./log-file.js";
+import { type Damage, encodeFileHead, type LogDisk, type LogFile, withLogFile } from "./log-file.js";
 import { joinLosses, type Loss } from "./loss-format.js";
 import { describeLosses } from "./loss-periods.js";
 import type { LossRecords } from "./loss-records.js";
 import { hasAnyOf, snapshotOf } from "./losses.js";
 import { openFiles } from "./open-files.js";
 import type { LogFilesOptions } from "./options.js";
+import { isReplaced, WriteSample } from "./outside-changes.js";
 import { checkFile, recordBatch } from "./recovery.js";
 import { Rescue } from "./rescue.js";
-import { expiredSideFiles } from "./side-files.js";
+import { copyAside, expiredSideFiles } from "./side-files.js";
 import { SumsWriter, sumsOf } from "./signature-sums.js";
 import { isNoInode } from "./spare-room.js";
 import { Zeros } from "./zeros.js";
@@ -37,6 +38,8 @@ import { Zeros } from "./zeros.js";
 const MAX_NEWEST_BYTES = 64 * 1024;
 /** Before a write, the log checks that its files still exist, unless it has checked within this time. */
 const CHECK_MS = 1_000;
+/** These errors refuse every change of a file, so any change that succeeds shows that their cause has ended. */
+const READ_ONLY: ReadonlySet<unknown> = new Set(["EROFS", "EACCES", "EPERM"]);
 
 export class LogFiles {
   readonly #options: LogFilesOptions;
@@ -64,6 +67,9 @@ export class LogFiles {
   /** For each batch of the current file, this object writes a checksum of the batch's signature to a separate file. */
   #sums: SumsWriter | undefined;
   readonly #zeros: Zeros;
+  readonly #sample = new WriteSample();
+  /** True if the last write has failed with one of the errors in `READ_ONLY`. */
+  #isReadOnly = false;
   #checkedAtMs: number;
   /** The size of all batches that this process has written. */
   writtenBytes = 0;
@@ -187,7 +193,20 @@ export class LogFiles {
    * is before they are on disk. After a failed write, it is unknown which of the batches are on disk.
    */
   write(batches: readonly Batch[], onEarly: (() => void) | undefined, sync?: () => Promise<void>): Promise<void> {
-    return this.#exclusively(() => this.#write(batches, onEarly, sync));
+    const written = this.#exclusively(() => this.#write(batches, onEarly, sync));
+    written.catch((error) => (this.#isReadOnly = READ_ONLY.has(error?.code)));
+    return written;
+  }
+
+  /** Like `LogIntegrity.checkWritable`. */
+  checkWritable(): Promise<void> {
+    const attempt = async () => {
+      if (!this.#isReadOnly || this.#isClosed) return;
+      await (await this.#writable()).truncate(this.#files.at(-1)!.size);
+      this.#isReadOnly = false;
+      this.#options.onWritten();
+    };
+    return this.#exclusively(attempt).catch(() => {});
   }
 
   async #write(
@@ -224,6 +243,8 @@ export class LogFiles {
     }
     invariant(entry.size === newest.at, "events count as stored only at the offset where they were written");
     invariant(entry === this.#files.at(-1), "a file stays the newest file while events are written to it");
+    this.#isReadOnly = false;
+    this.#sample.onWritten(entry, entry.size, parts[0]);
     let at = entry.size;
     for (const batch of batches) {
       this.#sums?.add(at, batch);
@@ -527,6 +548,7 @@ export class LogFiles {
     this.#checkedAtMs = this.#options.clock.nowMs();
     const { disk } = this.#options;
     const names = await this.#restoreCurrent();
+    await this.#checkContent();
     const gone = this.#files.filter(({ name }) => !names.has(name));
     this.#files = this.#files.filter((file) => !gone.includes(file));
     const [oldest] = this.#files;
@@ -540,13 +562,24 @@ export class LogFiles {
     }
   }
 
-  /** Recreates the file that is being written, if it is gone. Resolves with the names of the files on the disk. */
+  /** Ends the last file and scans it, if somebody has cut or overwritten it. */
+  async #checkContent(): Promise<void> {
+    const [last, current] = [this.#files.at(-1), this.#current];
+    if (last === undefined || current === undefined || this.#beginsFile) return;
+    if (!(await this.#sample.isOverwritten(last, current).catch(() => false))) return;
+    this.#beginsFile = true;
+    this.scans.rescan(last.name);
+  }
+
+  /** Recreates the last file if it was deleted or replaced. Resolves with the names of the files on the disk. */
   async #restoreCurrent(): Promise<Set<string>> {
     const { disk } = this.#options;
     const names = new Set(await disk.list());
     const [last, current] = [this.#files.at(-1), this.#current];
     if (last === undefined) return names;
-    if (current !== undefined && (!names.has(last.name) || (await isReplaced(disk, last, current)))) {
+    if (current !== undefined && (!names.has(last.name) || (await isReplaced(disk, last.name, current)))) {
+      // The other file may be somebody's only copy of other events.
+      if (names.has(last.name)) await copyAside(disk, last.name, last.name).catch(() => {});
       this.#unsaved = await current.read(0, last.size).catch((error) => {
         this.#beginsFile = true;
         throw error;
@@ -558,6 +591,8 @@ export class LogFiles {
     }
     const content = this.#unsaved;
     if (content === undefined) return names;
+    // The other file may belong to another user, or be a link into a backup, so it must not be overwritten.
+    if (names.has(last.name)) await disk.remove(last.name);
     this.#current = await this.#options.withoutReaders(last.name, () =>
       disk.create(last.name, content).catch(async (error) => {
         // Readers would take a partial copy for damage. For the next process, a part is better than nothing.

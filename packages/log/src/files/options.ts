@@ -32,6 +32,8 @@ export interface LogFilesOptions {
   readonly guard: DeletionGuard;
   /** Called when damage was found, after the destroyed events have been marked as missing. */
   readonly onDamage: (damage: Damage, lost: Position) => void;
+  /** Called after each write, with the error if the write has failed. */
+  readonly onWritten: (error?: Error) => void;
   /** Called for each file that somebody else has deleted. */
   readonly onMissing: (name: string) => void;
   /** Runs the work that writes a file again, while no reader has that file open. */

@@ -45,6 +45,7 @@ export function diskOf(disk: Disk & Partial<WholeDisk>, life: Life, clock: Virtu
   const fileOf = (file: DiskFile): DiskFile => ({
     size: () => run(() => file.size()),
     modifiedMs: () => run(() => file.modifiedMs()),
+    identity: () => run(async () => file.identity?.()),
     read: (from, length, into) => run(() => file.read(from, length, into)),
     write: (bytes, at) => run(() => slowly(() => file.write(bytes, at))),
     truncate: (size) => run(() => file.truncate(size)),

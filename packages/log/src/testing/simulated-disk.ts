@@ -244,6 +244,7 @@ export class SimulatedDisk implements BufferingDisk {
         return content.bytes.length;
       },
       modifiedMs: async () => Date.now(),
+      identity: async () => content,
       read: async (from, length, into) => {
         await this.#operate();
         this.checkReadable(name);

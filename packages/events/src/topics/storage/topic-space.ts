@@ -44,7 +44,7 @@ export class TopicSpace {
   #measuredAtMs = Number.NEGATIVE_INFINITY;
   /** How many more bytes the topic may write before the free space is measured again. */
   #unmeasuredBytes = 0;
-  /** Says why the latest write of events has failed. Only a later write shows that a broken disk works again. */
+  /** Says why the latest write of events has failed. Only the log can show that a broken disk works again. */
   #failure: "full" | "broken" | undefined;
 
   constructor(options: TopicSpaceOptions) {
@@ -146,6 +146,7 @@ export class TopicSpace {
     return {
       size: () => file.size(),
       modifiedMs: () => file.modifiedMs(),
+      identity: async () => file.identity?.(),
       read: (from, length, into) => file.read(from, length, into),
       truncate: (size) => file.truncate(size),
       close: () => file.close(),
