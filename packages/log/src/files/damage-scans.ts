@@ -9,13 +9,15 @@
 import { LazySet } from "@meshwork/base";
 import { Position } from "../positions/position.js";
 import type { Damage } from "./log-file.js";
-import { filesWith, hasLaterHead, lostEvents, type snapshotOf } from "./losses.js";
+import { filesWith, hasLaterHead, inAllHeads, lostEvents, type snapshotOf } from "./losses.js";
 
 /** The parts of `LogFiles` that scans need. */
 export interface ScannedLog {
   snapshot(): ReturnType<typeof snapshotOf>;
   /** Returns the events that the log has lost earlier, and those that it has deleted on purpose. */
   absent(): { readonly lost: Position; readonly deleted: Position };
+  /** Resolves when the events of a file that is just being deleted count as deleted. */
+  removed(): Promise<unknown> | undefined;
   /** Marks the events as lost, drops the file's index, and makes sure that a later file follows. */
   lose(file: string, events: Position): Promise<void>;
   onDamage(damage: Damage, lost: Position): void;
@@ -65,7 +67,11 @@ export class DamageScans {
    * missing.
    */
   async reportUnread(events: Position): Promise<void> {
-    for (const { name } of await filesWith(this.#log.snapshot(), events)) this.rescan(name);
+    const snapshot = this.#log.snapshot();
+    const { disk, files } = snapshot;
+    for (const { name } of await filesWith(snapshot, events)) this.rescan(name);
+    const beforeOldest = (await inAllHeads(disk, files, events)).without(this.#log.absent().deleted);
+    if (beforeOldest.count > 0 && files[0] !== undefined) this.rescan(files[0].name);
     await this.#queue;
   }
 
@@ -90,7 +96,9 @@ export class DamageScans {
       this.#pending.delete(file);
       isKnown = this.#scanned.has(file);
       const snapshot = this.#log.snapshot();
-      const all = (await lostEvents(snapshot, file, this.#log.absent().lost)).without(this.#log.absent().deleted);
+      const absent = await lostEvents(snapshot, file, this.#log.absent().lost);
+      await this.#log.removed();
+      const all = absent.without(this.#log.absent().deleted);
       // If this file was scanned before, report only newly lost events. The earlier scan removed the lost events that
       // it found from `seen`, so a lost event that is still in `snapshot.seen` is a new loss.
       const lost = isKnown ? all.sharedWith(snapshot.seen) : all;

@@ -146,6 +146,29 @@ test.each<[string, (disk: SimulatedDisk, name: string) => void, number]>([
   expect((await textsOf(await openLog(disk.copy(), KEEPER))).sort()).toEqual(await textsOf(till));
 });
 
+test.each<[string, (log: Log) => Promise<unknown>]>([
+  ["the regular check", (log) => log.integrity.checkMissing()],
+  ["the scrub", (log) => log.integrity.scrubFile(log.fileNames[0]!, async () => {})],
+  ["a read", (log) => log.integrity.reportUnread(log.seen.copy())],
+])("%s finds the loss if another keeper's later file has overwritten the oldest file", async (step, notice) => {
+  const { till, office, disk: other, all } = await writerAndKeeper(8);
+  await office.retention.beginFile();
+  const disk = newDisk();
+  const depot = await openLog(disk, { id: testId(8) });
+  await copyLog(till, depot);
+  if (step !== "the regular check") await depot.retention.beginFile();
+  const file = await disk.open(depot.fileNames[0]!);
+  await file.truncate(0);
+  await file.write(other.bytesOf(office.fileNames.at(-1)!), 0);
+  await notice(depot);
+  await depot.integrity.countLosses();
+  expect(depot.missing.count).toBe(8);
+  await copyLog(till, depot);
+  expect(await textsOf(depot)).toEqual(all);
+  await depot.close();
+  expect(await textsOf(await openLog(disk, { id: testId(8) }))).toEqual(all);
+});
+
 test.each([0, 1])("a log with %i events notices without a write that its disk is writable again", async (events) => {
   const disk = newDisk();
   const onWritten = vi.fn();

@@ -92,6 +92,7 @@ export class LogFiles {
     this.scans = new DamageScans({
       snapshot: () => snapshotOf(disk, this.#files, this.seen),
       absent: () => this.#absences,
+      removed: () => this.deletions.removed,
       lose: (file, events) => this.#loseFrom(file, events),
       onDamage: (damage, lost) => options.onDamage(damage, lost),
       isClosed: () => this.#isClosed,

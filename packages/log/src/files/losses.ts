@@ -39,6 +39,9 @@ export function snapshotOf(disk: LogDisk, files: readonly LogFile[], seen: Posit
  */
 export async function lostEvents(log: Snapshot, name: string, lostBefore: Position): Promise<Position> {
   const suspects = await absentBetweenHeads(log, name);
+  // No file holds the events in the oldest head. They are normally deleted, but not if the file is from another node.
+  const [oldest] = log.files;
+  if (oldest?.name === name) suspects.merge(log.seen.sharedWith((await headOf(log.disk, oldest)) ?? new Position()));
   if (lostBefore.count === 0) return suspects;
   suspects.merge(lostBefore.sharedWith(log.seen));
   const found = new Position();

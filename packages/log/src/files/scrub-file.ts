@@ -44,7 +44,8 @@ export async function scrubFile(
   try {
     const expected = next === undefined ? seen : await withLogFile(disk, next.name, async ({ head }) => head?.before);
     const { hasHead, isDamaged } = await withLogFile(repairs.disk, name, async (file) => {
-      if (file.head !== undefined) found.merge(file.head.before);
+      // The oldest head should list only events that the log has deleted, or has once lost.
+      if (file.head !== undefined) found.merge(index > 0 ? file.head.before : file.head.before.sharedWith(log.lost));
       const { damage, end } = await file.readAll(size, take, undefined, pace);
       return { hasHead: file.head !== undefined, isDamaged: damage.length > 0 || end < size };
     });

@@ -277,7 +277,9 @@ export class Scrub {
         const { log, archive } = replica;
         if (objects.length > 0 && files.length === 0 && archive === undefined) continue;
         await log.integrity.checkMissing();
-        for (const name of files) await this.checkFile(replica, name, async () => signal.throwIfAborted());
+        // A check names no file for missing events that come before the oldest file.
+        const names = files.length + objects.length > 0 ? files : log.fileNames.slice(0, 1);
+        for (const name of names) await this.checkFile(replica, name, async () => signal.throwIfAborted());
         await this.#checkRecords(replica, 0);
         if (objects.length > 0 && archive !== undefined) await unlessAborted(archive.catalog.review(), signal);
         for (const number of objects) await this.checkObject(replica, number);
