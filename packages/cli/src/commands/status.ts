@@ -87,7 +87,7 @@ export function healthText(health: ClusterSummary["health"] | undefined, hasCons
   const { text, names, labels = {}, forMs, advice, further, call } = health;
   const named = names.map((name) => siteTitle({ name, label: Object.hasOwn(labels, name) ? labels[name] : undefined }));
   const about = names.length === 0 ? "" : `: ${named.join(", ")}`;
-  const since = forMs === null ? "" : `, for ${duration(forMs)}`;
+  const since = forMs === null || forMs < 1_000 ? "" : `, for ${duration(forMs)}`;
   const trace = call === undefined ? "" : ` See \`mesh trace ${call.split("/")[0]}\`.`;
   const where = hasConsole ? "The console's page shows" : "Run `mesh console` to see";
   const rest = further === 0 ? "" : ` ${where} ${counted(further, "more problem")}.`;
@@ -117,18 +117,19 @@ function offlineLines(offline: ClusterSummary["health"]["offline"], moments: Mom
 const waitingOf = ({ waiting }: TopicView): number => waiting.reduce((sum, { events }) => sum + events, 0);
 
 /** Lists the topics of programs. Topics with events that no keeper has come first, and then the busiest topics. */
-function topicLines(list: TopicList | undefined, isShown: (topic: TopicView) => boolean): string[] {
+export function topicLines(list: TopicList | undefined, isShown: (topic: TopicView) => boolean): string[] {
   if (list === undefined) return [UNKNOWN];
   const topics = list.topics
     .filter((topic) => isShown(topic) && (topic.kind ?? "ordinary") === "ordinary")
     .sort((a, b) => waitingOf(b) - waitingOf(a) || (b.eventsPerMinute ?? 0) - (a.eventsPerMinute ?? 0));
+  const noKeeper = list.silent.length > 0 ? "no keeper has answered" : "no keeper";
   const namesMesh = new Set(topics.map(({ mesh }) => mesh)).size > 1;
   const lines = topics.slice(0, MAX_TOPICS).map((view) => {
     const { mesh, topic, events, keepers, groups } = view;
     const failed = groups.reduce((sum, group) => sum + group.failed, 0);
     const parts = [
       counted(events, "event"),
-      keepers.length === 0 ? "no keeper" : counted(keepers.length, "keeper"),
+      keepers.length === 0 ? noKeeper : counted(keepers.length, "keeper"),
       ...(waitingOf(view) > 0 ? [`${counted(waitingOf(view), "event")} not at a keeper yet`] : []),
       ...(failed > 0 ? [counted(failed, "failed job")] : []),
     ];
