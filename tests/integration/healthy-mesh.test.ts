@@ -1,6 +1,6 @@
 /**
  * Builds the mesh of the guide's pages about production, and does an operator's ordinary work on it. No node and no
- * command may print a warning, except that a keeper reports a damaged bit once, and the beginning of an archive once.
+ * command may print a warning, except that a keeper reports a damaged bit once.
  */
 import { once } from "node:events";
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -84,13 +84,12 @@ async function sell(item: string): Promise<void> {
   for (const got of [worked, delivered]) await expect.poll(() => got.join()).toContain(item);
 }
 
-async function expectQuiet(except?: string): Promise<void> {
+async function expectQuiet(): Promise<void> {
   const { problems } = JSON.parse((await office.attempt("status", "--json")).stdout);
   const alerts = chat.splice(0).map((body) => JSON.parse(body).text);
   const open = problems.open.map(({ node, kind, message }) => `${node} lists ${kind}: ${message}`);
   const all = [...newWarnings(), ...open, ...alerts.filter((alert) => !OF_LOAD.test(alert))];
-  const unexpected = all.filter((line) => except === undefined || !line.includes(except));
-  expect(unexpected, unexpected.join("\n")).toEqual([]);
+  expect(all, all.join("\n")).toEqual([]);
 }
 
 async function invite(machine: Machine, ticket: string[], ...settings: string[]): Promise<void> {
@@ -100,7 +99,7 @@ async function invite(machine: Machine, ticket: string[], ...settings: string[])
 
 const movedDir = join(temporaryDirectory(), "shop");
 
-test("a new mesh with an archive, a group and a webhook warns only that the archive is new", async () => {
+test("a new mesh with an archive, a group and a webhook prints no warning", async () => {
   await once(receiver.listen(0, "127.0.0.1"), "listening");
   process.on("warning", keepWarning);
   await run(office, "init", MESH, "--label", "Office", "--bind", await freeUdpAddress());
@@ -136,8 +135,7 @@ test("a new mesh with an archive, a group and a webhook warns only that the arch
   worker = await startNode({ ticket, dataDir: temporaryDirectory(), control: false });
   await worker.work("sales", { group: "receipts" }, (sale) => void worked.push(sale.text()));
   await sell("green tea");
-  // A keeper cannot tell a new archive from a wrong address.
-  await expectQuiet(`begins a new archive of ${MESH}/sales in`);
+  await expectQuiet();
 });
 
 test("restarting one node after the other prints no warning", async () => {

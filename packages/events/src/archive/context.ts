@@ -40,6 +40,8 @@ export interface ArchiveOptions {
   readonly keepOpen: () => Promise<unknown>;
   /** Whether another topic shows if the bucket is the right one, so that an empty archive of this topic means nothing. */
   readonly isAddressProven: () => boolean;
+  /** Whether the disk held any topic when the node started. */
+  readonly hadTopics: () => boolean;
   /**
    * Called when the set of safely archived events may have grown. The log may then be able to delete further local
    * files.

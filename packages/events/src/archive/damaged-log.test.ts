@@ -21,5 +21,5 @@ test("a keeper reports its own batch with a damaged hash, and goes on uploading"
     mesh.heal();
     await mesh.sleep(60_000);
     await eventually(mesh, () => expect(mesh.bucket.namesIn("shop/sales")).not.toEqual([]));
-    expect(office.notices.map(({ kind }) => kind)).toEqual(["unconfirmed-archive", "damaged-file"]);
+    expect(office.notices.map(({ kind }) => kind)).toEqual(["damaged-file", "unconfirmed-archive"]);
   }));

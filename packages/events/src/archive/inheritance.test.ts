@@ -44,9 +44,30 @@ test("a keeper with an empty disk says that it begins a new archive, as it does 
 
     mesh.bucket.objects.clear();
     const successor = mesh.start("successor", KEEPER);
-    await mesh.sleep(1_000);
+    await mesh.sleep(20_000);
     for (const keeper of [office, successor])
       expect(warningsOf(keeper)).toEqual([expect.stringMatching(/begins a new archive of shop\/sales/)]);
+  }));
+
+test("a keeper that gets an archive later, and a keeper that joins it with an empty disk, do not warn", () =>
+  VirtualMesh.test(async (mesh) => {
+    const before = mesh.start("office", { keep: ["*"] });
+    await before.append("prices", "tea");
+    await before.close();
+    const office = mesh.start("office", KEEPER);
+    await mesh.sleep(20_000);
+    const depot = mesh.start("depot", KEEPER);
+    await mesh.sleep(20_000);
+    expect([office, depot].flatMap(warningsOf)).toEqual([]);
+  }));
+
+test("of two keepers with empty disks, the first says that it begins a new archive", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEPER);
+    await mesh.sleep(100);
+    const depot = mesh.start("depot", KEEPER);
+    await mesh.sleep(20_000);
+    expect([office, depot].map((keeper) => warningsOf(keeper).length)).toEqual([1, 0]);
   }));
 
 test("a keeper that restarts before it has ever reached its bucket still says that it begins a new archive", () =>

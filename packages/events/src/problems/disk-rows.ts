@@ -23,7 +23,7 @@ export const DISK_ROWS = {
     meaning:
       "The node cannot store the events of a topic, because its disk is full, read-only or broken. Appends fail.",
     advice: "Free some space, or check the disk.",
-    ends: "the full disk has room again, or the topic's next write succeeds",
+    ends: "the full disk has room again, the read-only disk is writable again, or the topic's next write succeeds",
     describe: ({ topic, error }: OfTopic<{ error: Error }>, { name }) => ({
       why: `${name} cannot store events of ${topic}: ${error.message}`,
     }),

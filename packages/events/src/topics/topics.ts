@@ -138,6 +138,7 @@ export class Topics {
   #ticks = 0;
   /** True if a read error has kept a topic from being listed or opened. The next tick then tries again. */
   #hasUnreadTopics = false;
+  #hadTopics: boolean | undefined;
   #cancelReport = () => {};
   /** The topics whose copies no keeper has confirmed to this closing node. */
   #unconfirmed: Replica[] = [];
@@ -198,6 +199,7 @@ export class Topics {
       // Keepers compact most of the topics that hold internal records, and do not announce that.
       mayWiden: (key) => !this.at(key).mayBeCompanion && this.widths.mayWiden(key),
       hasSeenBucket: () => replicas.opened.some(({ archive }) => archive?.hasSeenBucket),
+      hadTopics: () => this.#hadTopics === true,
       keepOpen: (key) => replicas.open(key),
       indexCache: this.#indexCache,
       futureKeys: this.#futureKeys,
@@ -309,6 +311,7 @@ export class Topics {
       () => {},
     );
     const keys = await this.#listed(listing);
+    this.#hadTopics ??= keys.length > 0;
     this.replicas.inherit(keys);
     // If the option `keep` covers a topic only through a wildcard, the topic is normally opened on first use. Open it
     // now if it has an archive, because it may have events to upload or to expire. Also open a topic that had an

@@ -221,6 +221,24 @@ test("a compacted table that lacks events says so after their loss is accepted",
     expect(tables.map(({ size, hasMissedEvents }) => [size, hasMissedEvents])).toEqual(Array(3).fill([2, true]));
   }));
 
+test("the problem of missing events counts only the events that have not come back", () =>
+  VirtualMesh.test(async (mesh) => {
+    const first = mesh.start("office", { keep });
+    for (const name of ["berlin", "paris"]) {
+      const till = mesh.start(name);
+      for (const text of [`sold in ${name}`, AFTER]) await till.append("sales", text, { copies: 1 });
+      await till.close();
+      await damageText(mesh, "office", "sales", `sold in ${name}`);
+    }
+    await (await logOf(mesh, "office")).integrity.check();
+    await first.close();
+    const { problems } = mesh.start("office").host;
+    const says = (text: string) => problems.list().some(({ message }) => message.includes(text));
+    await mesh.until(() => says("misses 2 events"));
+    mesh.start("berlin");
+    await mesh.until(() => says("misses 1 event"), 30_000);
+  }));
+
 test("a loss outlives a compaction", () =>
   VirtualMesh.test(async (mesh) => {
     const { office } = await flipABit(mesh, "nobody", { keep: { sales: { compact: true } }, fileBytes: 1_000 });

@@ -106,3 +106,17 @@ test("an append that comes while an idle push closes is sent as soon as that pus
     }
     expect(Math.max(...waitsMs)).toBeLessThan(10 * latencyMs);
   }));
+
+test("the problem of a read-only disk ends without a further write", () =>
+  VirtualMesh.test(async (mesh) => {
+    const till = mesh.start("till");
+    const isOpen = () => till.host.problems.list().some(({ kind }) => kind === "write-fails");
+    await till.append("sales", "tea");
+    mesh.machine("till").drive.setReadOnly(true);
+    await expect(till.append("sales", "cake")).rejects.toThrow("EROFS");
+    await mesh.sleep(30_000);
+    expect(isOpen()).toBe(true);
+    mesh.machine("till").drive.setReadOnly(false);
+    await mesh.sleep(11_000);
+    expect(isOpen()).toBe(false);
+  }));

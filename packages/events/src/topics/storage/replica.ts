@@ -65,6 +65,8 @@ export interface ReplicaContext extends Pick<StampsOptions, "startBaseMs" | "com
   readonly mayWiden: (key: string) => boolean;
   /** Whether this node has compared the log of any topic with the bucket before. */
   readonly hasSeenBucket: () => boolean;
+  /** Whether the disk held any topic when the node started. */
+  readonly hadTopics: () => boolean;
   /** Creates a topic's folder, and keeps this node's copy of the topic open until the node closes. */
   readonly keepOpen: (key: string) => Promise<unknown>;
   readonly indexCache: IndexCache;
@@ -123,6 +125,7 @@ export class Replica {
   #refusedAtMs = Number.POSITIVE_INFINITY;
   #refusal: MeshError | undefined;
   #hasUnreportedLoss = false;
+  #reportedMissing = 0;
 
   static async open(key: string, context: ReplicaContext): Promise<Replica> {
     const { host, kept, folders, onShort } = context;
@@ -284,7 +287,9 @@ export class Replica {
     this.ruleDays.check();
     this.#retention?.tick();
     this.log.changeTimes?.tick();
-    if (this.space.isFailing) void this.space.measure();
+    if (this.space.isFailing) void this.space.measure().then(() => this.log.integrity.checkWritable());
+    // Some of the missing events have come back, so the problem's message needs the new number.
+    if (this.#reportedMissing > 0 && this.missingEvents < this.#reportedMissing) this.reportMissing();
   }
 
   /**
@@ -340,6 +345,7 @@ export class Replica {
       maxAgeMs: () => topicLimitsOf(limits, this.ruleDays.days)?.maxAgeMs,
       keepOpen: () => keepOpen(key),
       isAddressProven: () => rules.ownerOf(key) !== undefined || hasSeenBucket(),
+      hadTopics: this.#context.hadTopics,
       onSettled: () => void this.#retention?.idle().then(() => this.#isClosed || this.#retention?.apply()),
     });
   }
@@ -455,6 +461,7 @@ export class Replica {
   reportMissing(): void {
     this.#hasUnreportedLoss = false;
     const count = this.missingEvents;
+    this.#reportedMissing = count;
     if (count > 0)
       this.#context.host.report({ kind: "missing-events", topic: this.key, count }, () => this.#missesEvents);
   }
