@@ -1,45 +1,35 @@
 /**
  * Manages the files of a log, from the oldest file to the file that is being written. It detects lost and damaged
  * files, even while the log is open. `DamageScans` finds out what they have lost, and `Deletions` deletes old files.
- *
- * 1. Events count as stored only at the offset where they were written.
- * 2. While events are written to a file, it stays the log's newest file.
+ * `LastFile` writes the newest file, and `OwnCopies` gets missing events back from the other files.
  *
  * Each `Log` owns one instance.
  */
 
-import { invariant } from "@meshwork/base";
 import type { Batch } from "../batches/batch.js";
-import { type DiskFile, lengthOf, withFile } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
 import type { Absences } from "./absences.js";
 import { DamageScans } from "./damage-scans.js";
 import { Deletions, sizeOf } from "./deletions.js";
 import { BoundWriter, type EndBound } from "./end-bound.js";
-import { nextName, sequenceOf } from "./file-names.js";
+import { sequenceOf } from "./file-names.js";
 import { Following } from "./following.js";
-import { Indexes, indexHeadOf } from "./indexes.js";
-import { type Damage, encodeFileHead, type LogDisk, type LogFile, withLogFile } from "./log-file.js";
-import { joinLosses, type Loss } from "./loss-format.js";
+import { Indexes } from "./indexes.js";
+import { LastFile } from "./last-file.js";
+import type { Damage, LogDisk, LogFile } from "./log-file.js";
+import type { Loss } from "./loss-format.js";
 import { describeLosses } from "./loss-periods.js";
 import type { LossRecords } from "./loss-records.js";
-import { hasAnyOf, snapshotOf } from "./losses.js";
+import { snapshotOf } from "./losses.js";
 import { openFiles } from "./open-files.js";
 import type { LogFilesOptions } from "./options.js";
-import { isReplaced, WriteSample } from "./outside-changes.js";
+import { OwnCopies } from "./own-copies.js";
 import { checkFile, recordBatch } from "./recovery.js";
 import { Rescue } from "./rescue.js";
-import { copyAside, expiredSideFiles } from "./side-files.js";
-import { SumsWriter, sumsOf } from "./signature-sums.js";
-import { isNoInode } from "./spare-room.js";
-import { Zeros } from "./zeros.js";
+import { expiredSideFiles } from "./side-files.js";
 
-/** The last write stays in memory if it is at most this large, so that waiting readers need not read the disk. */
-const MAX_NEWEST_BYTES = 64 * 1024;
 /** Before a write, the log checks that its files still exist, unless it has checked within this time. */
 const CHECK_MS = 1_000;
-/** These errors refuse every change of a file, so any change that succeeds shows that their cause has ended. */
-const READ_ONLY: ReadonlySet<unknown> = new Set(["EROFS", "EACCES", "EPERM"]);
 
 export class LogFiles {
   readonly #options: LogFilesOptions;
@@ -47,16 +37,8 @@ export class LogFiles {
   readonly seen: Position;
   readonly indexes: Indexes;
   #files: LogFile[] = [];
-  /** The last file, open for writing. Undefined while the log has no file that it can append to. */
-  #current: DiskFile | undefined;
-  /** The content of the last file, from its deletion until it is on the disk again. Writes fail meanwhile. */
-  #unsaved: Buffer | undefined;
-  /** If true, nothing more may be written to the last file, so the next write begins a new one. */
-  #beginsFile = false;
-  /** The file that still holds the bytes of a failed write, because cutting them off has failed too. */
-  #uncut: LogFile | undefined;
-  /** If true, the last file counts as full whatever its size. */
-  #countsAsFull = false;
+  readonly #last: LastFile;
+  readonly #ownCopies: OwnCopies;
   /** The time of the newest event, by its writer's clock. Events with a timestamp in the future are ignored. */
   #newestMs = 0;
   #absences!: Absences;
@@ -64,12 +46,6 @@ export class LogFiles {
   #losses = 0;
   /** This promise chain serializes all operations that change the last file. */
   #writing: Promise<unknown> = Promise.resolve();
-  /** For each batch of the current file, this object writes a checksum of the batch's signature to a separate file. */
-  #sums: SumsWriter | undefined;
-  readonly #zeros: Zeros;
-  readonly #sample = new WriteSample();
-  /** True if the last write has failed with one of the errors in `READ_ONLY`. */
-  #isReadOnly = false;
   #checkedAtMs: number;
   /** The size of all batches that this process has written. */
   writtenBytes = 0;
@@ -88,7 +64,6 @@ export class LogFiles {
     this.seen = new Position(disk.known);
     this.indexes = new Indexes({ disk, blockBytes, cache, onDamage: (damage) => this.report(damage) });
     this.#checkedAtMs = options.clock.nowMs();
-    this.#zeros = new Zeros(options, (work) => this.#exclusively(work));
     this.scans = new DamageScans({
       snapshot: () => snapshotOf(disk, this.#files, this.seen),
       absent: () => this.#absences,
@@ -98,6 +73,26 @@ export class LogFiles {
       isClosed: () => this.#isClosed,
     });
     this.following = new Following(options);
+    this.#last = new LastFile(options, {
+      seen: this.seen,
+      indexes: this.indexes,
+      following: this.following,
+      scans: this.scans,
+      files: () => this.#files,
+      isClosed: () => this.#isClosed,
+      exclusively: (work) => this.#exclusively(work),
+      beforeNewFile: async (isFirst) => {
+        await this.rescue.mark();
+        if (isFirst) await this.#absences.begin();
+      },
+      onNewFile: () => this.#bound?.hurry(),
+      onStored: (batches, bytes) => this.#onStored(batches, bytes),
+    });
+    this.#ownCopies = new OwnCopies(this, {
+      isClosed: () => this.#isClosed,
+      dropIndex: (name) => this.#dropIndex(name),
+      write: (batches) => this.#write(batches, undefined),
+    });
     this.deletions = new Deletions(options, {
       following: this.following,
       seen: this.seen,
@@ -108,17 +103,17 @@ export class LogFiles {
       newestMs: () => this.#newestMs,
       isClosed: () => this.#isClosed,
       hasUnrecordedLoss: () => this.#hasUnrecordedLoss,
-      restoreFrom: (name) => this.#restoreFrom(name),
+      restoreFrom: (name) => this.#ownCopies.restoreFrom(name),
       report: (damage) => this.report(damage),
       exclusively: (work) => this.#exclusively(work),
       betweenScans: (work) => this.scans.between(work),
       mayHideEvents: (name, needsRoom) => this.#mayHideEvents(name, needsRoom),
-      endFileAtNextWrite: () => (this.#countsAsFull = true),
+      endFileAtNextWrite: () => this.#last.countAsFull(),
       beginFileAfter: (file) => this.#exclusively(() => this.#beginFileAfter(file)),
     });
     this.rescue = new Rescue(options, {
       betweenScans: (work) => this.scans.between(work),
-      restoreFrom: (name) => this.#restoreFrom(name),
+      restoreFrom: (name) => this.#ownCopies.restoreFrom(name),
       skipNumbers: (count, name, isWriting) => this.#skipNumbers(count, name, isWriting),
     });
   }
@@ -132,11 +127,7 @@ export class LogFiles {
         log.#absences = absences;
         log.#newestMs = newestMs;
       },
-      continueIn: (file, { name, size }, zerosEnd) => {
-        log.#current = file;
-        log.#sums = new SumsWriter(options.disk, name);
-        return log.#zeros.cutLeftovers(file, size, zerosEnd);
-      },
+      continueIn: (file, last, zerosEnd) => log.#last.continueIn(file, last, zerosEnd),
       lose: (events, damage, missing) => log.#loseNow(events, damage, missing),
       skipNumbers: (count, name) => log.#skipNumbers(count, name),
       retire: (name) => log.#loseFrom(name, new Position()),
@@ -146,7 +137,7 @@ export class LogFiles {
         return log.#bound.begin(stored);
       },
     });
-    if (log.records.missing.length > 0) await log.#restoreFirstCopies();
+    if (log.records.missing.length > 0) await log.#ownCopies.restoreFirstCopies();
     return log;
   }
 
@@ -195,19 +186,13 @@ export class LogFiles {
    */
   write(batches: readonly Batch[], onEarly: (() => void) | undefined, sync?: () => Promise<void>): Promise<void> {
     const written = this.#exclusively(() => this.#write(batches, onEarly, sync));
-    written.catch((error) => (this.#isReadOnly = READ_ONLY.has(error?.code)));
+    written.catch((error) => this.#last.onWriteFailed(error));
     return written;
   }
 
   /** Like `LogIntegrity.checkWritable`. */
   checkWritable(): Promise<void> {
-    const attempt = async () => {
-      if (!this.#isReadOnly || this.#isClosed) return;
-      await (await this.#writable()).truncate(this.#files.at(-1)!.size);
-      this.#isReadOnly = false;
-      this.#options.onWritten();
-    };
-    return this.#exclusively(attempt).catch(() => {});
+    return this.#exclusively(() => this.#last.checkWritable()).catch(() => {});
   }
 
   async #write(
@@ -216,45 +201,11 @@ export class LogFiles {
     sync?: () => Promise<void>,
   ): Promise<void> {
     if (this.#options.clock.nowMs() - this.#checkedAtMs > CHECK_MS) await this.#checkMissing();
-    const file = this.#ready ?? (await this.#writable());
-    const entry = this.#files.at(-1)!;
-    const parts = batches.map((batch) => batch.bytes);
-    const length = lengthOf(parts);
-    const newest = { at: entry.size, read: { batches, next: entry.size + length, damagedBytes: 0 } };
-    if (onEarly !== undefined) {
-      entry.newest = newest;
-      onEarly();
-    }
-    try {
-      await this.#zeros.write(file, parts, entry.size);
-      if (sync !== undefined) await sync();
-    } catch (error) {
-      // The write failed, perhaps because the disk is full. Discard its bytes, so that they are not read as events.
-      entry.newest = undefined;
-      this.following.follower?.onWriteFailed();
-      // If `onEarly` is set, readers may have seen the batches before the write failed. The reader that pushes events
-      // to a keeper may already be past these batches in the file. It would miss any new batches that were written in
-      // their place, so write later batches to a new file.
-      this.#beginsFile ||= onEarly !== undefined;
-      await file.truncate(entry.size).catch(() => {
-        this.#beginsFile = true;
-        this.#uncut = entry;
-      });
-      throw error;
-    }
-    invariant(entry.size === newest.at, "events count as stored only at the offset where they were written");
-    invariant(entry === this.#files.at(-1), "a file stays the newest file while events are written to it");
-    this.#isReadOnly = false;
-    this.#sample.onWritten(entry, entry.size, parts[0]);
-    let at = entry.size;
-    for (const batch of batches) {
-      this.#sums?.add(at, batch);
-      this.indexes.add(batch, at);
-      at += batch.bytes.length;
-    }
-    entry.size = newest.read.next;
-    this.writtenBytes += length;
-    entry.newest = length <= MAX_NEWEST_BYTES ? newest : undefined;
+    await this.#last.write(batches, onEarly, sync);
+  }
+
+  #onStored(batches: readonly Batch[], bytes: number): void {
+    this.writtenBytes += bytes;
     const nowMs = this.#options.now();
     let events = 0;
     for (const batch of batches) {
@@ -264,71 +215,6 @@ export class LogFiles {
     }
     this.#bound?.wrote(events);
     this.following.follower?.onStored(batches);
-  }
-
-  /** The last file, or undefined if it cannot take more batches. */
-  get #ready(): DiskFile | undefined {
-    const [size, { maxFileBytes }] = [this.#files.at(-1)?.size ?? 0, this.#options];
-    // A file counts as full only if its batches take at least as many bytes as its header. The header lists the log's
-    // earlier events, and grows with each restart of a writer. If `maxFileBytes` is small, the header alone could
-    // otherwise fill a file.
-    const isFull = this.#countsAsFull || (size >= maxFileBytes && size >= 2 * this.indexes.headBytes);
-    return isFull || this.#beginsFile ? undefined : this.#current;
-  }
-
-  /**
-   * Returns the last file, or creates a new file if the last one cannot take more batches. While the disk has no inode
-   * for a new file, a full file goes on growing. Any other file may take the inode that a deletion has freed.
-   */
-  async #writable(): Promise<DiskFile> {
-    if (this.#ready !== undefined) return this.#ready;
-    const full = this.#current === undefined || this.#beginsFile ? undefined : this.#files.at(-1);
-    try {
-      return await this.#createFile();
-    } catch (error) {
-      if (full === undefined || !isNoInode(error)) throw error;
-      this.#current = await this.disk.open(full.name);
-      return this.#current;
-    }
-  }
-
-  async #createFile(): Promise<DiskFile> {
-    const { disk } = this.#options;
-    const last = this.#files.at(-1);
-    await this.#finish();
-    // After a restart, readers would take these bytes for events, although the program has appended them again.
-    if (last !== undefined && last === this.#uncut)
-      await withFile(disk, last.name, (file) => file.truncate(last.size)).catch(() => {});
-    await this.rescue.mark();
-    if (last === undefined) await this.#absences.begin();
-    const name = nextName(last?.name);
-    const head = encodeFileHead(this.seen);
-    const indexHead = indexHeadOf(this.seen, head.length);
-    this.#current = await disk.create(name, head);
-    if (last !== undefined) this.indexes.seal(last.size);
-    // Remove old checksums, which remain if somebody has deleted an earlier log file of the same name.
-    await disk.remove(sumsOf(name)).catch(() => {});
-    this.indexes.begin(name, indexHead);
-    this.#sums = new SumsWriter(disk, name);
-    this.#files.push({ name, size: head.length });
-    this.#beginsFile = this.#countsAsFull = false;
-    this.#bound?.hurry();
-    return this.#current;
-  }
-
-  /** Flushes the checksums of the last file and closes it. Nothing more is written to that file. */
-  async #finish(): Promise<void> {
-    // If somebody has deleted the file, closing its handle destroys its events.
-    if ((this.#current ?? this.#unsaved) !== undefined)
-      await this.#restoreCurrent().catch((error) => {
-        if (this.#unsaved !== undefined && !this.#isClosed) throw error;
-      });
-    this.#unsaved = undefined;
-    const current = this.#current;
-    this.#current = undefined;
-    await this.#sums?.flush();
-    await this.#zeros.leave();
-    await current?.close();
   }
 
   /**
@@ -365,7 +251,7 @@ export class LogFiles {
   /** Removes the index of a damaged file, because the index may list events that the file no longer has. */
   async #dropIndex(name: string): Promise<void> {
     // Stop writing to the damaged file, because an index can be rebuilt only for a file that no longer grows.
-    this.#beginsFile ||= this.#files.at(-1)?.name === name;
+    if (this.#files.at(-1)?.name === name) this.#last.end();
     await this.indexes.remove(name);
   }
 
@@ -419,7 +305,7 @@ export class LogFiles {
   }
 
   async #lose(events: Position, losses: readonly Loss[]): Promise<void> {
-    if (losses.length > 0) void this.#restoreFirstCopies();
+    if (losses.length > 0) void this.#ownCopies.restoreFirstCopies();
     this.records.forgetReturned();
     this.seen.removeAll(events);
     this.#losses++;
@@ -427,8 +313,8 @@ export class LogFiles {
       await this.#absences.lose(events, losses);
       // Begin a new file, whose header no longer lists the lost events. After a restart, the log learns from the newest
       // file's header which events it has.
-      this.#beginsFile = true;
-      await this.#writable();
+      this.#last.end();
+      await this.#last.writable();
     } catch {
       // The log could not record on disk which events it has lost, perhaps because the disk is full. Set this flag to
       // block compactions. After a restart, the log finds the damage again.
@@ -470,55 +356,6 @@ export class LogFiles {
     if (!this.#isClosed) this.scans.scan({ file, at, bytes: 0 }, false);
   }
 
-  /** Appends the batches of a file that the log lacks, and resolves with true if there were any. */
-  async #restoreFrom(name: string): Promise<boolean> {
-    let hasRestored = false;
-    await this.#exclusively(() => this.#dropIndex(name));
-    await withLogFile(this.disk, name, async (file) => {
-      const size = this.#files.find((each) => each.name === name)?.size ?? (await file.size());
-      for (let at = file.firstBatchAt; at < size; ) {
-        if (this.#isClosed) throw new Error("the log has closed");
-        const { batches, next } = await file.read(at, size);
-        at = next;
-        if (await this.#exclusively(() => this.#restore(batches, name))) hasRestored = true;
-      }
-    });
-    return hasRestored;
-  }
-
-  /** A missing event may once have been rescued from a file with read errors. That file then still has it. */
-  #restoreFirstCopies(): Promise<void> {
-    const search = async () => {
-      const { events } = joinLosses(this.records.missing);
-      for (const file of events.count > 0 ? [...this.#files] : [])
-        if (!this.#isClosed && (await hasAnyOf(await this.indexes.of(file), events)))
-          await this.#restoreFrom(file.name);
-    };
-    return this.scans.between(search).catch(() => {});
-  }
-
-  async #restore(found: readonly Batch[], name: string): Promise<boolean> {
-    const { seen } = this;
-    const batches = found.filter((each) => seen.missing(each.writer, each.incarnation, each.first, each.last).length);
-    if (batches.length === 0) return false;
-    try {
-      await this.#write(batches, undefined);
-    } catch (error) {
-      // A disk that takes no writes can still deliver the events from where they are. Readers find them there, unless
-      // the header of a later file says that the log lacked them.
-      const events = new Position(seen.incarnations);
-      for (const batch of batches) recordBatch(events, batch);
-      const last = this.#files.at(-1);
-      const head = last && (await withLogFile(this.disk, last.name, async (file) => file.head));
-      if (!this.#files.some((file) => file.name === name) || !(last?.name === name || head?.before.contains(events)))
-        throw error;
-      seen.merge(events);
-      this.following.follower?.onChanged();
-    }
-    this.onRestored(batches);
-    return true;
-  }
-
   /**
    * Whether a file with read errors may hold missing events, so that it must not be deleted. A log that `needsRoom`
    * waits only until the errors count as permanent.
@@ -548,8 +385,8 @@ export class LogFiles {
   async #checkMissing(): Promise<void> {
     this.#checkedAtMs = this.#options.clock.nowMs();
     const { disk } = this.#options;
-    const names = await this.#restoreCurrent();
-    await this.#checkContent();
+    const names = await this.#last.restore();
+    await this.#last.checkContent();
     const gone = this.#files.filter(({ name }) => !names.has(name));
     this.#files = this.#files.filter((file) => !gone.includes(file));
     const [oldest] = this.#files;
@@ -563,53 +400,11 @@ export class LogFiles {
     }
   }
 
-  /** Ends the last file and scans it, if somebody has cut or overwritten it. */
-  async #checkContent(): Promise<void> {
-    const [last, current] = [this.#files.at(-1), this.#current];
-    if (last === undefined || current === undefined || this.#beginsFile) return;
-    if (!(await this.#sample.isOverwritten(last, current).catch(() => false))) return;
-    this.#beginsFile = true;
-    this.scans.rescan(last.name);
-  }
-
-  /** Recreates the last file if it was deleted or replaced. Resolves with the names of the files on the disk. */
-  async #restoreCurrent(): Promise<Set<string>> {
-    const { disk } = this.#options;
-    const names = new Set(await disk.list());
-    const [last, current] = [this.#files.at(-1), this.#current];
-    if (last === undefined) return names;
-    if (current !== undefined && (!names.has(last.name) || (await isReplaced(disk, last.name, current)))) {
-      // The other file may be somebody's only copy of other events.
-      if (names.has(last.name)) await copyAside(disk, last.name, last.name).catch(() => {});
-      this.#unsaved = await current.read(0, last.size).catch((error) => {
-        this.#beginsFile = true;
-        throw error;
-      });
-      // A deleted file keeps its space until it is closed, and a full disk needs that space for the copy.
-      this.#current = undefined;
-      await this.#zeros.leave();
-      await current.close();
-    }
-    const content = this.#unsaved;
-    if (content === undefined) return names;
-    // The other file may belong to another user, or be a link into a backup, so it must not be overwritten.
-    if (names.has(last.name)) await disk.remove(last.name);
-    this.#current = await this.#options.withoutReaders(last.name, () =>
-      disk.create(last.name, content).catch(async (error) => {
-        // Readers would take a partial copy for damage. For the next process, a part is better than nothing.
-        if (!this.#isClosed) await disk.remove(last.name).catch(() => {});
-        throw error;
-      }),
-    );
-    this.#unsaved = undefined;
-    return names.add(last.name);
-  }
-
   /** Reads all files, marks destroyed events as missing, and resolves with the damage found. */
   async check(): Promise<Damage[]> {
     const damage: Damage[] = [];
     await this.rescue.attempt();
-    await this.#sums?.flush();
+    await this.#last.flushSums();
     for (const file of [...this.#files]) damage.push(...(await checkFile(this.#options.disk, file, new Position())));
     for (const each of damage) this.report(each);
     await this.scans.idle;
@@ -623,8 +418,8 @@ export class LogFiles {
 
   async #beginFileAfter({ name }: LogFile): Promise<void> {
     if (this.#isClosed || this.#files.at(-1)?.name !== name) return;
-    this.#countsAsFull = true;
-    await this.#writable();
+    this.#last.countAsFull();
+    await this.#last.writable();
   }
 
   async close(): Promise<void> {
@@ -633,12 +428,12 @@ export class LogFiles {
     this.following.stopWaiting();
     await this.deletions.idle();
     await this.scans.idle;
-    await this.#exclusively(() => this.#finish());
+    await this.#exclusively(() => this.#last.finish());
     await this.indexes.close();
     // Wait again for the scans of damaged files. Building an index may have revealed new damage while the log was
     // closing.
     await this.scans.idle;
-    await this.#exclusively(() => this.#finish());
+    await this.#exclusively(() => this.#last.finish());
     await this.#bound?.close();
   }
 }

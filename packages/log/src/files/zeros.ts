@@ -9,7 +9,7 @@
  * 3. A file with zeros ends at a multiple of `ZEROS_BLOCK_BYTES`. `written-size.ts` finds where its zeros begin.
  * 4. The zeros never make a write fail.
  *
- * `LogFiles` owns one instance, which holds one timer while there are zeros.
+ * `LastFile` owns one instance, which holds one timer while there are zeros.
  */
 import type { DiskFile } from "../disk/disk.js";
 import type { LogFilesOptions } from "./options.js";
