@@ -207,8 +207,12 @@ export class VirtualDrive {
       appendText: (name, text) => whole(text).then((all) => later(() => appendText(name, all))),
       appendTextSync: appendText,
       flushText: async (name) => {
-        const { length } = readText(name);
-        await later(() => found()?.flushed.set(name, length));
+        const text = readText(name);
+        await later(() => {
+          // Two flushes can end in any order, and the file may have been replaced meanwhile.
+          if (found()?.texts.get(name)?.startsWith(text))
+            found()!.flushed.set(name, Math.max(text.length, found()!.flushed.get(name) ?? 0));
+        });
       },
     };
   }
