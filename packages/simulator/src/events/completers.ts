@@ -17,19 +17,14 @@ interface Promised {
    * topic, or if the answering keeper already has one of the node's events.
    */
   readonly writers: ReadonlySet<string>;
+  /** Whether the question was about a time that had not truly come yet. */
+  readonly isAhead: boolean;
 }
 
 export class Completers implements Workload {
   readonly #world: World;
   readonly #writers: Writers;
   readonly #promises: Promised[] = [];
-  /** Holds how far each machine's clock was off at the previous simulation step. */
-  readonly #clockErrorsMs = new Map<string, number>();
-  /**
-   * The machines whose clock was set back. Such a machine can give a new event a timestamp in a period that was already
-   * reported as complete. The manual allows this, so the completeness check ignores these machines' events.
-   */
-  readonly #setBack = new Set<string>();
   #wasKeeperAhead = false;
 
   constructor(world: World, writers: Writers) {
@@ -57,21 +52,19 @@ export class Completers implements Workload {
     const world = this.#world;
     const list = world.random.chance(0.5) ? await world.call(node, "list", node.events.sites.list()) : undefined;
     const options = { until: node.host.clock.wallMs() - agoMs };
+    const isAhead = options.until >= world.mesh.trueMs();
     const { sites } = node.events;
     const asking = world.random.chance(0.3)
       ? node.complete(TOPICS.events, options)
       : sites.completeness(TOPICS.events, options);
     const answer = await world.call(node, "complete", asking);
     world.log(`${node.name} hears: ${JSON.stringify(answer)}`);
-    if (answer.isComplete) this.#promises.push({ answer, writers: writersOf(answer, list) });
+    if (answer.isComplete) this.#promises.push({ answer, writers: writersOf(answer, list), isAhead });
   }
 
   #watchClocks(): void {
-    for (const { id, clockErrorMs, options } of this.#world.mesh.machines) {
-      if (clockErrorMs < (this.#clockErrorsMs.get(id) ?? 0)) this.#setBack.add(id);
+    for (const { clockErrorMs, options } of this.#world.mesh.machines)
       this.#wasKeeperAhead ||= clockErrorMs > 0 && options.keep !== undefined;
-      this.#clockErrorsMs.set(id, clockErrorMs);
-    }
   }
 
   async finish(): Promise<void> {
@@ -80,16 +73,17 @@ export class Completers implements Workload {
     await this.#judgeRoster();
   }
 
-  async #judge({ answer, writers }: Promised): Promise<void> {
+  async #judge({ answer, writers, isAhead }: Promised): Promise<void> {
     const world = this.#world;
     const { position: after, untilMs } = answer;
     const late = await world.onNode(async (node) => {
-      const epochMs = node.host.clock.wallMs() - world.mesh.machine(node.name).clockErrorMs - world.nowMs;
       for await (const { from, time, json } of node.read<Sale>(TOPICS.events, { after, live: false, looks: true })) {
-        const { serial, storedAtMs } = this.#writers.offered[json().serial]!;
+        const { serial, atMs, storedAtMs } = this.#writers.offered[json().serial]!;
         const isResolved = storedAtMs !== undefined;
-        const isLate = time <= untilMs || (isResolved && !this.#wasKeeperAhead && epochMs + storedAtMs < untilMs);
-        const event = { isResolved, isCounted: writers.has(writerOf(from.id)), wasSetBack: this.#setBack.has(from.id) };
+        const isLate =
+          time <= untilMs || (isResolved && !this.#wasKeeperAhead && world.mesh.trueMs(storedAtMs) < untilMs);
+        const wasSetBack = isAhead || time < world.mesh.trueMs(atMs);
+        const event = { isResolved, isCounted: writers.has(writerOf(from.id)), wasSetBack };
         if (world.cases.violates(COMPLETE, event, isLate)) return serial;
       }
       return undefined;

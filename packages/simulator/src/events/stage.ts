@@ -60,6 +60,8 @@ export abstract class Stage<Settings extends FaultPlan = FaultPlan> {
   readonly workloads: Workload[] = [];
   /** The violations that the checks have found. Only the first violation of each kind is kept. */
   readonly findings: Finding[] = [];
+  /** The machines on which the mesh's time has made a step. */
+  readonly stepped = new Set<string>();
   readonly trace: string[] | undefined;
   /**
    * The phase of the run. In the phase `healed`, every process that ends is restarted, as a service manager would do.
@@ -132,6 +134,10 @@ export abstract class Stage<Settings extends FaultPlan = FaultPlan> {
     this.log(`${name} starts`);
     const node = this.mesh.start(name);
     node.onNotice = (notice) => this.noticed(node, notice);
+    node.host.time.onChange((stepMs) => {
+      if (stepMs !== 0) this.stepped.add(name);
+      this.log(`the time of ${name} moves by ${stepMs} ms, confirmed: ${node.host.time.isConfirmed}`);
+    });
     this.#calls.set(node, new Set());
     this.#downtimes.get(name)?.();
     this.#downtimes.delete(name);

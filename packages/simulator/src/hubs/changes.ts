@@ -1,6 +1,6 @@
 /** Tells which changes of a retained message have certainly replaced other changes. */
 import type { Ledger, Message } from "./ledger.js";
-import { hasWrongClock, isLostToDamage } from "./verdicts.js";
+import { isLostToDamage, mayDisagree } from "./verdicts.js";
 import { type HubWorld, NEVER } from "./world.js";
 
 /** A hub dates a change up to this much after its clock, so that the change follows the changes that it knows. */
@@ -13,7 +13,7 @@ export const changesOf = ({ messages }: Ledger, topic: string): Message[] =>
 export function isEarlier(world: HubWorld, one: Message, other: Message, byTrueTime = false): boolean {
   const isSameHub = one.from.hub === other.from.hub;
   const [wire] = one.wires;
-  if (!isSameHub && !byTrueTime && hasWrongClock(world)) return false;
+  if (!byTrueTime && mayDisagree(world, one.from.hub, other.from.hub)) return false;
   // A will follows the earlier changes at its own hub. Otherwise it is dated by its device's last activity there.
   if (one.delayMs !== undefined) {
     const publishedMs = one.receipts.findLast(({ isStored }) => !isStored)?.atMs ?? NEVER;

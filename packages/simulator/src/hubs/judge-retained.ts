@@ -6,7 +6,7 @@
 import { candidatesFor, changesOf, DATING_MS, isBeaten, isEarlier, isStored, mayLackEvent } from "./changes.js";
 import { HUBS_AGREE, LATEST_WINS, SUBSCRIBER_AGREES, VALUE_LASTS } from "./excuses.js";
 import { type Device, describe, FILTERS, type Message, type Receipt } from "./ledger.js";
-import { type Case, hasWrongClock, isLasting, mayBeHistory, mayBeUnstored } from "./verdicts.js";
+import { type Case, isLasting, mayBeHistory, mayBeUnstored, mayDisagree } from "./verdicts.js";
 import { NEVER } from "./world.js";
 
 /** `probes` has one new client for each hub. */
@@ -50,8 +50,9 @@ function judgeWinner(
   // Without a value, either a deletion has won, or no change was stored.
   if (value === undefined && !changes.some(isStored)) return;
   const isOutdated = possible.every((winner) => isBeaten(world, winner, changes, true));
-  const mayWinByClock =
-    hasWrongClock(world) && possible.some(({ from }) => changes.some((other) => other.from.hub !== from.hub));
+  const mayWinByClock = possible.some(({ from }) =>
+    changes.some((other) => mayDisagree(world, other.from.hub, from.hub)),
+  );
   if (world.cases.violates(LATEST_WINS, { ...trial, changes, mayWinByClock }, isOutdated))
     report.missing("retained/outdated", `${changes[0]!.topic} ends with ${shown(value)}`);
 }

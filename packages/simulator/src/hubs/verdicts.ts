@@ -47,15 +47,16 @@ export const isLostToDamage = (world: HubWorld, message: Message): boolean =>
 export const wasUnreadable = ({ history }: HubWorld, { sentMs }: Message, untilMs: number): boolean =>
   history.since(sentMs).some(({ kind, fromMs }) => kind === "unreadable" && fromMs <= untilMs);
 
-export const hasWrongClock = ({ mesh }: HubWorld): boolean =>
-  mesh.machines.some(({ clockErrorMs }) => clockErrorMs !== 0);
+/** Whether these are two hubs, of which one has a wrong clock or has followed the clock of another machine. */
+export const mayDisagree = ({ mesh, stepped }: HubWorld, one: Hub, other: Hub): boolean =>
+  one !== other && [one, other].some(({ name }) => mesh.machine(name).clockErrorMs !== 0 || stepped.has(name));
 
 /**
  * Whether `hub` may take the message for one from before its own first start. Only the clocks can tell that, until the
  * hub has first exchanged messages with the publisher's hub.
  */
 export function mayBeHistory(world: HubWorld, { from, sentMs }: Message, hub: Hub): boolean {
-  return from.hub !== hub && hasWrongClock(world) && sentMs < metMs(world, [hub, from.hub], 0);
+  return mayDisagree(world, from.hub, hub) && sentMs < metMs(world, [hub, from.hub], 0);
 }
 
 /** Returns the time by which these hubs have certainly exchanged what they had at `sinceMs`. */
