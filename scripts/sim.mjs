@@ -27,6 +27,8 @@
  *                --omit RULE and --trace as for events)
  *   disks        backups of a busy keeper, read-only cards, and small files between power cuts (--seeds N, 1,000 by default;
  *                --omit RULE as for events)
+ *   clocks       machines whose clocks are unset, stale, ahead or drifting (--seeds N, 1,000 by default;
+ *                --omit RULE and --trace as for events)
  *   webhooks     two sinks that send to one webhook while nodes and the receiver fail (--seeds N, 1,000 by default)
  *   uplinks      large events on an uplink that keeps failing, and a keeper with little processor time (--seeds N, 1,000 by default)
  *   swarm        random faults with seeds 1 to N (--first S starts at S); --safety checks only the invariants,
@@ -42,6 +44,7 @@ import { readFileSync } from "node:fs";
 import { HUB_FAULTS } from "../packages/simulator/dist/hubs/planted-faults.js";
 import {
   ARCHIVE_FAULTS,
+  CLOCK_FAULTS,
   DISK_FAULTS,
   FAULT_KINDS,
   INVARIANTS,
@@ -89,6 +92,7 @@ const COMMANDS = [
   "kafka",
   "archive",
   "disks",
+  "clocks",
   "webhooks",
   "uplinks",
   "swarm",
@@ -175,6 +179,12 @@ else if (command === "topics") {
     traced: rest.includes("--trace") ? "" : undefined,
   };
   finish(await runTopicSeeds(range(10_000), report, { commit, workers, kind: "archive", ...options }));
+} else if (command === "clocks") {
+  const options = {
+    omit: choice("omit", Object.keys(CLOCK_FAULTS)),
+    traced: rest.includes("--trace") ? "" : undefined,
+  };
+  finish(await runTopicSeeds(range(1_000), report, { commit, workers, kind: "clocks", ...options }));
 } else if (command === "disks") {
   const omit = choice("omit", Object.keys(DISK_FAULTS));
   finish(await runTopicSeeds(range(1_000), report, { commit, workers, kind: "disks", omit }));
@@ -195,7 +205,7 @@ else
 
 function list() {
   report.log(
-    "gates, boot, membership, scale, admission, backbone, topics, events, hubs, kafka, archive, disks, webhooks, uplinks, swarm --seeds N, replay SEED",
+    "gates, boot, membership, scale, admission, backbone, topics, events, hubs, kafka, archive, disks, clocks, webhooks, uplinks, swarm --seeds N, replay SEED",
   );
   report.log(`faults: ${FAULT_KINDS.join(", ")}`);
   report.pass("list");

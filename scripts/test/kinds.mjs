@@ -30,6 +30,7 @@ export const MESH_SIMULATIONS = ["packages/simulator/src/scenarios/", "tests/sim
 /** These tests run many random schedules of faults, or long scenarios on virtual time. They form the suite `schedules`. */
 export const SCHEDULES = [
   "packages/simulator/src/archive/",
+  "packages/simulator/src/clocks/",
   "packages/simulator/src/disks/",
   "packages/simulator/src/events/",
   "packages/simulator/src/hubs/",

@@ -1,4 +1,4 @@
-export { ARCHIVE_FAULTS, JOB_FAULTS, PLANTED_FAULTS } from "@meshwork/events/testing";
+export { ARCHIVE_FAULTS, CLOCK_FAULTS, JOB_FAULTS, PLANTED_FAULTS } from "@meshwork/events/testing";
 export { INVARIANTS } from "@meshwork/replicator";
 export { HEAL_MS, SETTLE_MS } from "./core/times.js";
 export { DISK_FAULTS } from "./disks/planted-faults.js";

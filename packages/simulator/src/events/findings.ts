@@ -117,6 +117,23 @@ export const JUDGES = {
   consumed: ["skipped", "hole", "overtook", "wrong-value", "wrong-commit"],
   /** A Kafka port starts, refuses no valid request, and serves producers and consumers once the faults are over. */
   served: ["port-stays-down", "refused", "no-offset", "stuck", "spins"],
+  /**
+   * Nodes and events have the true time, whatever the machines' clocks show, and so do reads by time, delays and
+   * lifetimes. Events of unknown time are counted. A wrong clock freezes no key, and is a problem until it is right.
+   */
+  time: [
+    "wrong-node",
+    "wrong-stamp",
+    "keepers-differ",
+    "wrong-read",
+    "wrong-delay",
+    "wrong-expiry",
+    "uncounted",
+    "false-count",
+    "frozen-key",
+    "untold",
+    "endless-problem",
+  ],
   /** Each promise settles, no error ends a process, and no timer, stream or file outlives `close`. */
   ends: ["unsettled", "uncaught", "left-open"],
   /**

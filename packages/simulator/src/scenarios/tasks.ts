@@ -3,6 +3,7 @@
  * scenario's name and its options, and the result is plain data too.
  */
 import { runArchive } from "../archive/run-archive.js";
+import { runClocks } from "../clocks/run-clocks.js";
 import { runDisks } from "../disks/run-disks.js";
 import { runEvents } from "../events/run-events.js";
 import { runHubs } from "../hubs/run-hubs.js";
@@ -24,6 +25,7 @@ const SCENARIOS = {
   admission: runAdmission,
   archive: runArchive,
   backbone: runBackbone,
+  clocks: runClocks,
   disks: runDisks,
   webhooks: runWebhooks,
   events: runEvents,
