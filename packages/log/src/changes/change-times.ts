@@ -147,10 +147,12 @@ export class ChangeTimes {
       if (key === undefined || changedAtMs > MAX_TIME_MS || this.#isClosed) continue;
       const hash = hashKey(key);
       const knownMs = this.#keys.timeOf(hash);
-      hasLost ||= changedAtMs <= farMs && knownMs > farMs + AHEAD_MS;
+      // A keeper that catches up hears of a future change first, and then stores the changes that came before it.
+      hasLost ||= changedAtMs <= farMs && knownMs > farMs + AHEAD_MS && this.#keys.isStored(hash);
       if (changedAtMs <= farMs && knownMs < farMs - AHEAD_MS) continue;
       if (!this.#keys.raise(hash, changedAtMs + shiftMs, batch.id) && batch.id === this.#log.id)
         this.#keys.raise(ALL_KEYS, changedAtMs + shiftMs);
+      if (changedAtMs > farMs) this.#keys.markStored(hash);
     }
     return hasLost;
   }

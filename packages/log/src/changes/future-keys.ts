@@ -35,6 +35,8 @@ export class FutureKeys {
   readonly #count: KeyCount;
   /** For each hash, the time that the key's clock would have shown at the monotonic time 0. */
   readonly #originsMs = new Map<number, number>();
+  /** The hashes whose future change is in this log. Of the other changes, the node has only heard. */
+  readonly #stored = new Set<number>();
   #latestOriginMs = Number.NEGATIVE_INFINITY;
   /** The latest changes of the clocks, oldest first. `writer` is the node whose event has caused the change. */
   #news: { readonly hash: number; readonly writer: string | undefined }[] = [];
@@ -82,6 +84,14 @@ export class FutureKeys {
     return true;
   }
 
+  markStored(hash: number): void {
+    if (this.#originsMs.has(hash)) this.#stored.add(hash);
+  }
+
+  isStored(hash: number): boolean {
+    return this.#stored.has(hash);
+  }
+
   /** Sets all clocks forward by a millisecond. */
   step(): void {
     for (const [hash, originMs] of this.#originsMs) this.#originsMs.set(hash, originMs + 1);
@@ -91,7 +101,10 @@ export class FutureKeys {
   removeBefore(timeMs: number): void {
     const ranMs = this.#ranMs;
     for (const [hash, originMs] of this.#originsMs)
-      if (originMs + ranMs < timeMs && this.#originsMs.delete(hash)) this.#count.size--;
+      if (originMs + ranMs < timeMs && this.#originsMs.delete(hash)) {
+        this.#stored.delete(hash);
+        this.#count.size--;
+      }
     if (this.size === 0) this.#news = [];
   }
 

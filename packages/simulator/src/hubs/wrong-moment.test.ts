@@ -103,6 +103,22 @@ test("writers that do not see each other's changes keep their order, after compa
     expect(table.get(key)).toBe(400);
   }));
 
+test("a keeper that catches up does not warn of the changes before the wrong time", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEPER);
+    await office.append("state", 1, { key });
+    mesh.machine("office").clockErrorMs = YEAR_MS;
+    await mesh.sleep(15_000);
+    await office.append("state", 2, { key });
+    mesh.machine("office").clockErrorMs = 0;
+    await mesh.sleep(15_000);
+    await office.append("state", 3, { key });
+    const branch = mesh.start("branch", KEEPER);
+    await mesh.sleep(15_000);
+    expect(await textsOf(branch, "state", { from: "disk" })).toEqual(["1", "2", "3"]);
+    expect(branch.notices.map(({ kind }) => kind)).not.toContain("change-overruled");
+  }));
+
 test("the keeper warns of a change by a writer that had not heard of the wrong time, whose next change wins", () =>
   VirtualMesh.test(async (mesh) => {
     const { office } = await afterWrongMoment(mesh);
