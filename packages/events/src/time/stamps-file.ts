@@ -25,6 +25,7 @@ export class StampsFile {
   readonly content: StoredStamps;
   readonly #file: SmallFile;
   #hasOutdated: boolean;
+  #wasEmpty: boolean;
 
   constructor(folder: Folder) {
     this.#file = new SmallFile(folder, "stamps", "stamps");
@@ -34,13 +35,21 @@ export class StampsFile {
     this.#hasOutdated = stored !== current;
     this.content = { runs: [], attempts: 0, replacing: undefined, undated: "", correctedAtMs: undefined, ...stored };
     if (this.#hasOutdated) for (const run of this.content.runs) run.isSent = true;
+    this.#wasEmpty = this.#isEmpty;
+  }
+
+  get #isEmpty(): boolean {
+    const { runs, replacing, undated } = this.content;
+    return runs.length === 0 && replacing === undefined && undated === "";
   }
 
   /** The content survives the process when this method returns, and a power failure when it resolves. */
   async store(): Promise<void> {
     const file = this.#file;
     try {
-      file.write(this.content);
+      // A power failure before the flush can destroy the old content too. A node that is online rarely has any.
+      file.write(this.content, { mustSync: !this.#wasEmpty && !this.#isEmpty });
+      this.#wasEmpty = this.#isEmpty;
     } catch (error) {
       this.#hasOutdated = true;
       attempt(() => file.folder.renameTextSync(file.name, OUTDATED));

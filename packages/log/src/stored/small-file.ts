@@ -104,16 +104,16 @@ export class SmallFile {
 
   /**
    * Stores an object or a list in a folder that exists. Writes nothing if the file already has this content. Throws the
-   * system's error.
+   * system's error. With `mustSync`, it also syncs a kind of file that normally skips the sync.
    */
-  write(content: object): void {
+  write(content: object, { mustSync = false } = {}): void {
     const { hasCopy, skipsSync } = this.#row;
     const names = hasCopy ? [this.name, this.#copyName] : [this.name];
     const found = skipsSync ? [MISSING] : names.map((name) => this.#findForWrite(name));
     if (!found.every((each, at) => this.#holds(names[at]!, each, content))) {
       const revision = Math.max(...found.map(revisionOf)) + 1;
       // Write the copy last, so that a reader never finds a copy that is newer than an undamaged file.
-      for (const name of names) this.#store(name, content, revision);
+      for (const name of names) this.#store(name, content, revision, mustSync);
     }
     this.isLost = false;
   }
@@ -227,13 +227,13 @@ export class SmallFile {
     return found.state === "intact" && (found.hasChecksum || this.#isBare(name)) && isSame(found.content, content);
   }
 
-  #store(name: string, content: object, revision: number): void {
+  #store(name: string, content: object, revision: number, mustSync = false): void {
     const { isNumbered, skipsSync, hasCopy } = this.#row;
     const text = this.#isBare(name)
       ? (content as { text: string }).text
       : withChecksum(isNumbered ? { ...content, revision } : content);
     const ownedLike = hasCopy && name === this.name ? this.#copyName : this.name;
-    this.folder.replaceTextSync(name, text, { isDurable: !skipsSync, ownedLike });
+    this.folder.replaceTextSync(name, text, { isDurable: mustSync || !skipsSync, ownedLike });
   }
 
   #findForWrite(name: string): Found<unknown> {

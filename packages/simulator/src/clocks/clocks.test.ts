@@ -18,6 +18,10 @@ test.each(Array.from({ length: SCHEDULES }, (_, index) => index + 1))(
   },
 );
 
+test("undated events are counted in schedule 975, in which the power fails just after a jump", async () => {
+  expect((await runClocks({ seed: 975 })).failure).toBeUndefined();
+});
+
 test.each(["nodes", "stamps", "reads by time"])("these schedules judge most cases of %s", (aspect) => {
   expect(summary.judgedShare(`true-time (${aspect})`), summary.lines().join("\n")).toBeGreaterThan(0.5);
 });
