@@ -206,3 +206,17 @@ scenario("all keepers name a leaf's wrong clock, until the leaf boots with the r
   await boot("truck", 0);
   expect(problemsOf(...keepers)).toEqual([]);
 });
+
+for (const errorMs of [-HOUR_MS, UNSET_MS])
+  scenario(`a misled site returns to its own clock after its keeper has booted ${errorMs} ms off`, async (tools) => {
+    const { boot, errors } = tools;
+    await boot("office", -DAY_MS, OFFICE);
+    const first = await boot("paris", 0);
+    expect(errors(first)).toEqual([-DAY_MS / 1_000]);
+    tools.mesh.split("paris");
+    await boot("office", errorMs);
+    const second = await boot("rome", 0);
+    tools.mesh.heal();
+    await tools.mesh.sleep(30_000);
+    expect(errors(first, second)).toEqual([0, 0]);
+  });

@@ -27,6 +27,7 @@ export interface Answer {
   readonly machineMs: number;
   readonly supporters: number;
   readonly isValid: boolean;
+  readonly isInMajority: boolean;
   /** Whether the question's `aheadMs` has matched what the keeper has seen. If not, the node asks again. */
   readonly isRecorded: boolean;
   /** The trusted time of the keeper's retention, or 0 if the keeper has run too briefly to vouch for it. */
@@ -61,12 +62,23 @@ export async function askTime(
     const sentAtMs = time.sinceBootMs();
     const question = encode({ machineMs: time.machineMs(), aheadMs: ownAheadMs, generation, votes, isConfirmed });
     const body = await network.request(keeper, TOPIC_OPERATIONS.time, question, ANSWER_MS);
-    const answer = decode<Answer>(body, ["machineMs", "supporters", "trustedMs"], ["isValid", "isRecorded"]);
-    const { machineMs, supporters, trustedMs, isRecorded } = answer;
+    const answer = decode<Answer>(
+      body,
+      ["machineMs", "supporters", "trustedMs"],
+      ["isValid", "isInMajority", "isRecorded"],
+    );
+    const { machineMs, supporters, trustedMs, isRecorded, isInMajority } = answer;
     const uncertaintyMs = (time.sinceBootMs() - sentAtMs) / 2;
     if (uncertaintyMs > ANSWER_MS) throw new MeshError("MESH_E_TIMEOUT", "this process was paused");
     const aheadMs = Math.round(machineMs + uncertaintyMs - time.machineMs());
-    const offer = { aheadMs, uncertaintyMs, supporters, trustedMs, isValid: answer.isValid && isPlausible(machineMs) };
+    const offer = {
+      aheadMs,
+      uncertaintyMs,
+      supporters,
+      trustedMs,
+      isInMajority,
+      isValid: answer.isValid && isPlausible(machineMs),
+    };
     if (attempt === ATTEMPTS || (isRecorded && (confirmsMachine(offer) || uncertaintyMs <= EXACT_MS))) return offer;
     ownAheadMs = -aheadMs;
   }

@@ -39,6 +39,8 @@ export interface Offer {
   readonly supporters: number;
   /** False if the clock is unset, if the sites contradict it, or if neither its keeper nor a site uses it. */
   readonly isValid: boolean;
+  /** True if the sites that contradict the keeper agree with the clock of this node's machine. */
+  readonly isInMajority?: boolean;
   /** True if this node is the keeper. */
   readonly isOwn?: boolean;
 }
@@ -63,6 +65,7 @@ export const confirmsMachine = ({ isValid, aheadMs, uncertaintyMs }: Offer): boo
  *    behind.
  * 3. An offer without supporters does not move a proven time further than drift explains.
  * 4. Without a valid offer, the node keeps its time, unless it has that time from a keeper that is now contradicted.
+ *    It also gives up an unproven correction if most sites agree with its machine's clock.
  */
 export function judge(own: OwnTime, offers: readonly Offer[]): Verdict {
   const stepTo = ({ aheadMs }: Offer) => Math.abs(aheadMs - own.correctionMs);
@@ -74,8 +77,8 @@ export function judge(own: OwnTime, offers: readonly Offer[]): Verdict {
   const [best] = valid
     .filter((offer) => offer.supporters > 0 || stepTo(offer) <= maxStepMs)
     .sort((one, other) => other.supporters - one.supporters || other.aheadMs - one.aheadMs);
-  if (best === undefined)
-    return own.isFollowing && own.isMachineSet && offers.some((offer) => agrees(stepTo(offer))) ? "withdraw" : "keep";
+  const refutes = (offer: Offer) => agrees(stepTo(offer)) || (offer.isInMajority && own.provenAgoMs === undefined);
+  if (best === undefined) return own.isFollowing && own.isMachineSet && offers.some(refutes) ? "withdraw" : "keep";
   const isNoise = stepTo(best) <= LEAST_STEP_MS + best.uncertaintyMs;
   return { correctionMs: isNoise ? own.correctionMs : best.aheadMs, isProven: best.supporters > 0 };
 }

@@ -97,9 +97,11 @@ export class SiteClocks {
       dropOldest(this.#clocks.set(id, clock), SITE_LIMITS.sites);
     }
     // The directory may not list a new site yet. Until it does, the site's vote counts only in its own answer.
-    const offer = this.#offerBy(this.areFew ? this.#tallyWith(id) : this.tally);
+    const tally = this.areFew ? this.#tallyWith(id) : this.tally;
+    const offer = this.#offerBy(tally);
+    const isInMajority = tally.majorityMs !== undefined && agrees(aheadMs - tally.majorityMs);
     clock.told = standingOf(offer);
-    return { machineMs, supporters: offer.supporters, isValid: offer.isValid, isRecorded };
+    return { machineMs, supporters: offer.supporters, isValid: offer.isValid, isInMajority, isRecorded };
   }
 
   #tallyWith(asker?: string): Tally {
