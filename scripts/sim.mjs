@@ -30,6 +30,7 @@
  *   clocks       machines whose clocks are unset, stale, ahead or drifting (--seeds N, 1,000 by default;
  *                --omit RULE and --trace as for events)
  *   webhooks     two sinks that send to one webhook while nodes and the receiver fail (--seeds N, 1,000 by default)
+ *   shops        kitchen displays during outages, and a tablet that holds sales (--seeds N, 1,000 by default)
  *   uplinks      large events on an uplink that keeps failing, and a keeper with little processor time (--seeds N, 1,000 by default)
  *   swarm        random faults with seeds 1 to N (--first S starts at S); --safety checks only the invariants,
  *                --observers N adds N observers
@@ -94,6 +95,7 @@ const COMMANDS = [
   "disks",
   "clocks",
   "webhooks",
+  "shops",
   "uplinks",
   "swarm",
   "replay",
@@ -188,7 +190,7 @@ else if (command === "topics") {
 } else if (command === "disks") {
   const omit = choice("omit", Object.keys(DISK_FAULTS));
   finish(await runTopicSeeds(range(1_000), report, { commit, workers, kind: "disks", omit }));
-} else if (command === "webhooks" || command === "uplinks") {
+} else if (command === "webhooks" || command === "uplinks" || command === "shops") {
   finish(await runTopicSeeds(range(1_000), report, { commit, workers, kind: command }));
 } else if (command === "backbone") await plan(backbonePlan({ meshes: number("meshes"), ...range(1) }));
 else if (command === "boot") await plan(bootPlan({ nodes: number("nodes") }));
@@ -205,7 +207,7 @@ else
 
 function list() {
   report.log(
-    "gates, boot, membership, scale, admission, backbone, topics, events, hubs, kafka, archive, disks, clocks, webhooks, uplinks, swarm --seeds N, replay SEED",
+    "gates, boot, membership, scale, admission, backbone, topics, events, hubs, kafka, archive, disks, clocks, webhooks, uplinks, shops, swarm --seeds N, replay SEED",
   );
   report.log(`faults: ${FAULT_KINDS.join(", ")}`);
   report.pass("list");

@@ -40,7 +40,14 @@ const SECTIONS = {
   "Byte streams": ["OpenStreamOptions", "StreamHandler", "IncomingStream"],
   "The roster": ["Sites", "SitesOptions", "SiteList", "Site", "SiteState", "Expectation", "ExpectationChange"],
   "Options of `complete`": ["CompletenessOptions", "CompleteOptions"],
-  "What `complete` returns": ["Completeness", "MissingWriter", "MissingReason", "MissingKeeper", "EventLoss"],
+  "What `complete` returns": [
+    "Completeness",
+    "MissingWriter",
+    "MissingReason",
+    "AwaitedDevice",
+    "MissingKeeper",
+    "EventLoss",
+  ],
   "What `topic` returns": [
     "TopicControl",
     "TopicControlOptions",

@@ -78,6 +78,7 @@ export async function hasAllFields(shop: Shop): Promise<void> {
     id: expect.stringMatching(new RegExp(`^${office.id}/\\w+/1$`)),
     time: within(time, 200),
     isDeletion: undefined,
+    at: undefined,
     notBefore: time + 100,
     // MQTT counts in seconds.
     expires: within(time + 60_000, consumer.fields === undefined ? 0 : 1_000),

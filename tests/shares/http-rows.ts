@@ -171,6 +171,13 @@ export const HTTP_ROWS: readonly Row[] = [
     }),
     { needs: ["history"], lasts: either(READERS, TOPICS) },
   ),
+  route("POST /outbox", "append", () => ({
+    "a body with the most values": ["POST /outbox", MANY_VALUES],
+    "a report with the most topics": [
+      "POST /outbox",
+      `{"held":{${Array.from({ length: 6_000 }, (_, n) => `"${n}":{}`)}}}`,
+    ],
+  })),
   route(
     "DELETE /topics/{topic}/readers/{reader}",
     "read",

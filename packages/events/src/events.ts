@@ -144,6 +144,10 @@ export class Events {
   }
 
   /** Reports which topics a rule has deleted, so that other packages can remove their own data about those topics. */
+  get devices(): Topics["devices"] {
+    return this.#topics.devices;
+  }
+
   get removals(): Pick<Removals, "refusalOf" | "addUser"> {
     return this.#topics.removals;
   }
@@ -327,7 +331,11 @@ export class Events {
       this.#siteService,
       this.receipts,
     ];
-    const own = { repeatedTopics: this.repeats.size, orderedTopics: this.#topics.programs.order.size };
+    const own = {
+      devices: this.devices.size,
+      repeatedTopics: this.repeats.size,
+      orderedTopics: this.#topics.programs.order.size,
+    };
     return Object.assign(own, ...parts.map((part) => part.sizes()));
   }
 

@@ -13,6 +13,9 @@ import type { Packer } from "./archive/packer.js";
 import type { ReportNotice } from "./notices.js";
 import type { MeshClock } from "./time/mesh-clock.js";
 
+/** Maps the name of each client that is declared as a writer to its topics. */
+export type DeclaredDevices = ReadonlyMap<string, readonly string[]>;
+
 export interface EventsHost {
   readonly self: Self;
   /** Its `wallMs` is that of `time`. */
@@ -32,6 +35,8 @@ export interface EventsHost {
   /** The settings and hooks of a leaf. Undefined if this node is a full member. */
   readonly leaf?: LeafHost | undefined;
   readonly access: TopicAccess;
+  /** Returns the same object until the declarations change. Throws if they cannot be read. */
+  readonly declaredDevices?: (() => DeclaredDevices) | undefined;
   readonly tracing: EventTracing;
   /**
    * Called when a program starts to iterate over events. If the program reads on behalf of a client, the host calls

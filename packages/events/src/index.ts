@@ -74,6 +74,7 @@ export { CallTime } from "./time/call-time.js";
 export { isPlausible, MeshClock } from "./time/mesh-clock.js";
 export type { Moment } from "./time/retention-clock.js";
 export { peekCorrection } from "./time/time-file.js";
+export type { OutboxReport } from "./topics/devices.js";
 export { askForStatus, type Requester } from "./topics/figures/ask-for-status.js";
 export { acceptTopicLoss } from "./topics/losses/accept.js";
 export type { ReadQuery } from "./topics/reading/query.js";

@@ -25,7 +25,8 @@ const KINDS: Record<EventFieldType, Kind> = {
 const nameOf = ({ name }: EventField): string =>
   name === "from" ? "writer_name" : name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 
-const FIELDS: readonly EventField[] = EVENT_FIELDS;
+/** `at` follows from the headers. It has no column, because all files of a directory need the same columns. */
+const FIELDS: readonly EventField[] = EVENT_FIELDS.filter(({ name }) => name !== "at");
 
 export const SCHEMA: SchemaElement[] = [
   { name: "event", num_children: FIELDS.length + 2 },

@@ -35,6 +35,7 @@ export * from "./topics/change-order.js";
 export * from "./topics/classify.js";
 export * from "./topics/companions.js";
 export * from "./topics/derived-event.js";
+export { AGE_HEADER, ageHeaderOf, type EventAge, madeAtOf } from "./topics/event-age.js";
 export * from "./topics/event-fields.js";
 export * from "./topics/event-labels.js";
 export * from "./topics/group-progress.js";

@@ -7,6 +7,7 @@ import { decodeText } from "@meshwork/base/system";
 import type { Permissions } from "@meshwork/clients";
 import type { MeshNode } from "@meshwork/node";
 import { meshTimeOf } from "@meshwork/node/parts";
+import { isOperationName } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { secretIn } from "../authority/ticket-source.js";
 import { type CommandContext, collect, examples, jsonOption, printJson, quantity } from "../terminal/command.js";
@@ -15,11 +16,13 @@ import { minuteOf } from "../terminal/format.js";
 import { withMeshFlags } from "../terminal/mesh-flags.js";
 import { type Routing, routed } from "../terminal/routing.js";
 import { table } from "../terminal/table.js";
+import { checkKnows } from "./support/node-access.js";
 
 const MAX_LIFE_MS = 100 * 365 * 86_400_000;
 
 interface RightFlags {
   readonly append?: string[];
+  readonly writes?: string[];
   readonly read?: string[];
   readonly work?: string[];
   readonly manage?: string[];
@@ -50,6 +53,11 @@ export function addClient(program: Command, context: CommandContext): void {
       .option(
         "--append <topic>",
         "topic or table that the client may change, or * for all; repeat it for several",
+        collect,
+      )
+      .option(
+        "--writes <topic>",
+        "like --append, and `mesh complete` waits until this device has reported an empty outbox; repeat it for several",
         collect,
       )
       .option("--read <topic>", "topic or table that the client may read, or * for all; repeat it for several", collect)
@@ -106,6 +114,7 @@ export function addClient(program: Command, context: CommandContext): void {
       "after",
       examples([
         "mesh client add delivery --append delivered --read orders",
+        "mesh client add till-1 --writes sales --read prices",
         "mesh client add shipping --work orders --expires 90d",
         "mesh client add lamp --mqtt 'home/lamp/#'",
         "mesh client add plugs --mqtt 'plugs/%c/#' --password-file password.txt",
@@ -114,7 +123,7 @@ export function addClient(program: Command, context: CommandContext): void {
     .action(async (name: string, flags: RightFlags) => {
       const { dataDir } = nodeOf(context);
       const { addClient: add, listClients } = await import("@meshwork/clients");
-      const given = await permissionsIn(flags);
+      const given = await permissionsIn(context, flags);
       const password = flags.passwordFile === undefined ? undefined : await passwordIn(context, flags.passwordFile);
       const expiresAtMs = flags.expires === undefined ? undefined : Math.ceil(meshTimeOf(context.node) + flags.expires);
       const hadExpiry = listClients(dataDir).some((each) => each.name === name && each.expiresAtMs !== undefined);
@@ -138,7 +147,7 @@ export function addClient(program: Command, context: CommandContext): void {
     .addHelpText("after", examples(["mesh client allow delivery --read prices"]))
     .action(async (name: string, flags: RightFlags) => {
       const { allowClient } = await import("@meshwork/clients");
-      const given = await permissionsIn(flags);
+      const given = await permissionsIn(context, flags);
       if (!allowClient(nodeOf(context).dataDir, name, given)) throw unknown(name);
       if (flags.json) printJson(context, { name, ...given });
       else context.io.err(`${name} may do that now\n`);
@@ -148,7 +157,7 @@ export function addClient(program: Command, context: CommandContext): void {
     const { hasExpired, listClients } = await import("@meshwork/clients");
     const clients = listClients(nodeOf(context).dataDir).map(({ token: _, password: __, ...client }) => client);
     if (json) return printJson(context, clients);
-    const rare = (["manage", "mqttPublish", "mqttSubscribe", "mqttIds"] as const).filter((field) =>
+    const rare = (["writes", "manage", "mqttPublish", "mqttSubscribe", "mqttIds"] as const).filter((field) =>
       clients.some((each) => each[field].length > 0),
     );
     const columns = (["name", "append", "read", "work", "call", "mqtt", ...rare, "origins"] as const).map((field) => ({
@@ -177,8 +186,14 @@ export function addClient(program: Command, context: CommandContext): void {
 
 const unknown = (name: string) => usage(`there is no client ${name}; \`mesh client list\` shows all`);
 
-async function permissionsIn(flags: RightFlags): Promise<Permissions> {
-  const { append = [], read = [], work = [], manage = [], call = [], mqtt = [], origin = [] } = flags;
+async function permissionsIn(context: CommandContext, flags: RightFlags): Promise<Permissions> {
+  const writes = flags.writes?.flatMap((list) => list.split(",")) ?? [];
+  if (writes.length > 0) checkKnows(nodeOf(context), "--writes");
+  const pattern = writes.find((topic) => !isOperationName(topic))?.slice(0, 200);
+  if (pattern !== undefined)
+    throw usage(`--writes ${JSON.stringify(pattern)}: name a topic of this mesh, such as sales`);
+  const append = [...new Set([...(flags.append ?? []), ...writes])];
+  const { read = [], work = [], manage = [], call = [], mqtt = [], origin = [] } = flags;
   const { mqttPublish = [], mqttSubscribe = [], mqttId: mqttIds = [] } = flags;
   const { isMqttFilter } = await import("@meshwork/clients");
   for (const [flag, filters] of Object.entries({
@@ -190,7 +205,19 @@ async function permissionsIn(flags: RightFlags): Promise<Permissions> {
     if (wrong !== undefined)
       throw usage(`--${flag} ${JSON.stringify(wrong)}: give a filter of MQTT, such as home/lamp/# or home/+/state`);
   }
-  return { append, read, work, manage, call, mqtt, mqttPublish, mqttSubscribe, mqttIds, origins: origin.map(originOf) };
+  return {
+    append,
+    writes,
+    read,
+    work,
+    manage,
+    call,
+    mqtt,
+    mqttPublish,
+    mqttSubscribe,
+    mqttIds,
+    origins: origin.map(originOf),
+  };
 }
 
 /** Reads a password from a file. It strips the trailing newline and the byte order mark that editors may add. */

@@ -12,7 +12,7 @@ import { plainColumn } from "../terminal/plain-text.js";
 import { routed } from "../terminal/routing.js";
 import { EventPrinter } from "./support/event-printer.js";
 import { GapNotices, nameOf } from "./support/gap-notices.js";
-import { type NodeFlags, withNode } from "./support/node-access.js";
+import { checkKnows, type NodeFlags, withNode } from "./support/node-access.js";
 import { PrintedProgress, type Resume } from "./support/printed-progress.js";
 import { rosterAt, type Titles, titlesIn } from "./support/site-names.js";
 import { useTopic } from "./support/topic-hints.js";
@@ -30,6 +30,7 @@ interface ReadFlags extends NodeFlags {
   readonly last?: number;
   readonly since?: GivenMoment;
   readonly until?: GivenMoment;
+  readonly by?: "time" | "at";
   readonly after?: readonly string[];
   readonly positions?: boolean;
   readonly follow?: boolean;
@@ -55,6 +56,11 @@ export function addRead(program: Command, context: CommandContext): void {
         "last",
         "follow",
       ]),
+    )
+    .addOption(
+      new Option("--by <field>", "with at, --since and --until mean the time at which a device made an event")
+        .choices(["time", "at"])
+        .conflicts(["last", "follow"]),
     )
     .option(
       "--after <position>",
@@ -85,7 +91,8 @@ export function addRead(program: Command, context: CommandContext): void {
       await useTopic(context, flags, topic, async (node, mesh) => {
         const [since, until] = [flags.since?.atMs, flags.until?.atMs];
         if (since !== undefined && until !== undefined && until < since) throw usage("--until lies before --since");
-        const { last, after, follow = false, key, resume } = flags;
+        const { last, after, follow = false, key, resume, by } = flags;
+        if (by === "at") checkKnows(node, "--by");
         const finding = untilKept(node, mesh, topic);
         // A running node may append events of its own, which need no keeper.
         if (follow && context.node !== undefined)
@@ -101,6 +108,7 @@ export function addRead(program: Command, context: CommandContext): void {
           ...(last !== undefined && { last }),
           ...(since !== undefined && { since }),
           ...(until !== undefined && { until }),
+          ...(by === "at" && { by }),
           ...(after !== undefined && { after: after.length === 1 ? after[0]! : after }),
         };
         const printer = new EventPrinter((text) => io.out(text), flags.positions === true);
@@ -120,14 +128,15 @@ export function addRead(program: Command, context: CommandContext): void {
         const writerOf = (event: Pick<TopicEvent, "from">) => title(nameOf(event), event.from.id);
         const gaps = new GapNotices((line) => io.err(line), writerOf);
         const print = (event: TopicEvent) => {
+          const time = (by === "at" ? event.at : undefined) ?? event.time;
           // After an upgrade, the command can run in a node of an earlier version, which ignores the option `until`.
-          if (until !== undefined && event.time > until)
+          if (until !== undefined && time > until)
             throw undecided(`${node.name} runs a version that does not know --until`, "restart the node");
           gaps.add(event);
           if (flags.json) printer.add(event);
           else
             io.out(
-              `${new Date(event.time).toISOString()}  ${plainColumn(writerOf(event))}  ${keyOf(event)}${event.text()}${errorOf(event)}\n`,
+              `${new Date(time).toISOString()}  ${plainColumn(writerOf(event))}  ${keyOf(event)}${event.text()}${errorOf(event)}\n`,
             );
         };
         try {

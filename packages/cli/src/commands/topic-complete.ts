@@ -3,7 +3,14 @@
  * sinks still lack some.
  */
 import { siteTitle } from "@meshwork/base";
-import type { BehindConsumer, Completeness, MeshNode, MissingWriter, TopicCompleteness } from "@meshwork/node";
+import type {
+  AwaitedDevice,
+  BehindConsumer,
+  Completeness,
+  MeshNode,
+  MissingWriter,
+  TopicCompleteness,
+} from "@meshwork/node";
 import { meshTimeOf, topicControl } from "@meshwork/node/parts";
 import { namesOf } from "../authority/rule-sentences.js";
 import { type CommandContext, printJson } from "../terminal/command.js";
@@ -137,6 +144,8 @@ function reasonOf(writer: MissingWriter, moments: Moments): string {
       return `stopped, delivered until ${moments.short(deliveredUntilMs)}`;
     case "sending":
       return `still has ${eventsText(events)} to deliver`;
+    case "devices":
+      return `waits for ${writer.devices?.map((device) => deviceInWords(device, moments)).join(", ")}`;
     case "clock-behind":
       return `has a clock that is ${roughly(behindMs)} behind`;
     case "unknown":
@@ -146,6 +155,15 @@ function reasonOf(writer: MissingWriter, moments: Moments): string {
     default:
       return "has not answered yet";
   }
+}
+
+function deviceInWords(
+  { name, waiting, refused, deliveredUntilMs, isClosed }: AwaitedDevice,
+  moments: Moments,
+): string {
+  const since = deliveredUntilMs === 0 ? "its node started" : moments.short(deliveredUntilMs);
+  const held = `holds ${eventsText(waiting + refused)}${refused > 0 ? `, ${refused} refused` : ""}`;
+  return `the device ${plainColumn(name)} (${waiting + refused > 0 ? held : `${isClosed ? "closed" : "no report"} since ${since}`})`;
 }
 
 const isUnused = ({ writers, position }: Completeness): boolean => writers === 0 && position === "";
@@ -163,6 +181,11 @@ function hintsFor(answer: Completeness): string[] {
       : []),
     ...(has("awaiting-copy")
       ? ["start the node that may have the events. If it is gone for good: mesh sites retire NAME"]
+      : []),
+    ...(has("devices")
+      ? [
+          "a device reports while its page is open, and --accept-stopped accepts a closed one. If it is gone for good, run at its node: mesh client remove NAME",
+        ]
       : []),
     ...(has("stopped")
       ? ["a stopped site may have started again offline; --accept-stopped counts it as complete"]

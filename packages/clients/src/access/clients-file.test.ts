@@ -8,7 +8,7 @@ test("a file of an earlier version has clients without MQTT, which can get it", 
   const dataDir = mkdtempSync(join(tmpdir(), "meshwork-clients-"));
   onTestFinished(() => rmSync(dataDir, { recursive: true }));
   const client = { name: "lamp", token: "ab", append: ["orders"], read: [], work: [], call: [], origins: [] };
-  const none = { manage: [], mqttPublish: [], mqttSubscribe: [], mqttIds: [] };
+  const none = { writes: [], manage: [], mqttPublish: [], mqttSubscribe: [], mqttIds: [] };
   writeFileSync(join(dataDir, "clients.json"), JSON.stringify({ version: 1, clients: [client] }));
   expect(listClients(dataDir)).toEqual([{ ...client, ...none, mqtt: [] }]);
   expect(allowClient(dataDir, "lamp", { mqtt: ["home/lamp/#"] })).toBe(true);

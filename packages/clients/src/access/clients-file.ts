@@ -4,7 +4,7 @@
  *
  * Format: `{ "version": 1, "clients": [{ "name", "token": <SHA-256 as hex>, "append": [], "read": [], "work": [],
  * "call": [], "mqtt": [], "origins": [] }] }`
- * A client may also have `password`, `manage`, `mqttPublish`, `mqttSubscribe` and `mqttIds`.
+ * A client may also have `password`, `writes`, `manage`, `mqttPublish`, `mqttSubscribe` and `mqttIds`.
  *
  * If a client has an expiry time, its `token` and `password` begin with `until:<Unix time in ms>:`. Earlier versions
  * would ignore a separate expiry field, and admit the client for ever. With the prefix, no digest matches in those
@@ -33,6 +33,8 @@ export interface Client {
    * written as `lima/orders`.
    */
   readonly append: readonly string[];
+  /** The topics that are complete only up to this client's last report of an empty outbox. */
+  readonly writes: readonly string[];
   readonly read: readonly string[];
   /**
    * The topics for which the client may join a group as a worker. A worker receives events even without the `read`
@@ -57,6 +59,7 @@ export interface Client {
 
 const RIGHTS = [
   "append",
+  "writes",
   "read",
   "work",
   "manage",

@@ -12,7 +12,7 @@ import {
   unquoted,
 } from "@meshwork/events";
 import { type EventName, MAX_EVENT_BYTES } from "@meshwork/log";
-import { PRODUCT_HEADER } from "@meshwork/protocol";
+import { AGE_HEADER, ageHeaderOf, PRODUCT_HEADER } from "@meshwork/protocol";
 import { checkTopic } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import type { HttpHost } from "../host.js";
@@ -43,6 +43,8 @@ const FREE_LABEL_BYTES = 128;
  * bytes.
  */
 const EVENT_OBJECT_BYTES = 600;
+/** A device with a wrong clock can claim an age of decades, and must still get rid of its event. */
+const MAX_AGE_MS = 1e14;
 const NAME_HEADER = PRODUCT_HEADER.requestName;
 const EVENT_HEADER = "event-";
 
@@ -169,7 +171,7 @@ export function appendRoute(host: HttpHost, appended: Appended): Route {
 
   const run = async (exchange: Exchange): Promise<void> => {
     const { request, response, client } = exchange;
-    const wanted = wantedBy(exchange, host.clock.wallMs());
+    const wanted = wantedBy(exchange, host);
     checkTopic(host, client, "append", wanted.topic, wanted.mesh);
     const topic = events.topic(wanted.topic, wanted.mesh);
     checkWritable(topic);
@@ -217,6 +219,8 @@ export function appendRoute(host: HttpHost, appended: Appended): Route {
       expires: { about: "Readers skip the event once it is older than this, such as 10s." },
       delay: { about: "Groups hold the event back for this long, such as 10m." },
       notBefore: { about: "Groups hold the event back until then: 2026-12-24T08:00:00Z, or Unix time in s or ms." },
+      age: { about: "How long ago the device made the event, such as 1500ms. Readers get that time as `at`." },
+      stamp: { about: "With age: the last stamp of `POST /outbox` that the device had when it made the event." },
       mesh: { about: "The mesh of the topic. Default: the node's own one." },
     },
     headers: {
@@ -278,13 +282,17 @@ export function requestNameIn({ request, client }: Pick<Exchange, "request" | "c
   return name === "" ? undefined : { client: client.name, name };
 }
 
-function wantedBy({ request, client, share, untilDone, params, query }: Exchange, nowMs: number): Wanted {
+function wantedBy({ request, client, share, untilDone, params, query }: Exchange, { clock, events }: HttpHost): Wanted {
   const [delayMs, notBefore] = [
     quantityIn(query, "delay", "time"),
-    timeIn(query, "notBefore", nowMs, { isAhead: true }),
+    timeIn(query, "notBefore", clock.wallMs(), { isAhead: true }),
   ];
   if (delayMs !== undefined && notBefore !== undefined)
     throw new ClientError("MESH_E_INVALID_INPUT", "give the parameter delay or notBefore, not both");
+  const ageMs = quantityIn(query, "age", "time", 0, MAX_AGE_MS);
+  const age =
+    ageMs === undefined ? undefined : events.devices.ageOf(client.name, params.topic!, ageMs, textIn(query, "stamp"));
+  const headers = eventHeaders(request.headers);
   return {
     topic: params.topic!,
     account: share.account,
@@ -296,7 +304,7 @@ function wantedBy({ request, client, share, untilDone, params, query }: Exchange
     expiresMs: quantityIn(query, "expires", "time"),
     delayMs,
     notBefore,
-    headers: eventHeaders(request.headers),
+    headers: age === undefined ? headers : { ...headers, [AGE_HEADER]: ageHeaderOf(params.topic!, age) },
     name: requestNameIn({ request, client }),
   };
 }
@@ -312,6 +320,7 @@ function eventHeaders(headers: Exchange["request"]["headers"]): Readonly<Record<
     if (!name.startsWith(EVENT_HEADER) || name.length === EVENT_HEADER.length) continue;
     const own = name.slice(EVENT_HEADER.length);
     if (own === NAME_HEADER) throw new ClientError("MESH_E_INVALID_INPUT", "send Idempotency-Key without Event-");
+    if (own === AGE_HEADER) throw new ClientError("MESH_E_INVALID_INPUT", "send the age as the parameter age");
     found ??= {};
     found[own] = utf8Of(String(headers[name]));
   }

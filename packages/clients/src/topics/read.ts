@@ -33,6 +33,13 @@ const LIVE: Parameter = {
 const UNTIL: Parameter = {
   about: "Only events up to then, written like `since`. A day is included. The answer ends, as with live=0.",
 };
+const SINCE: Parameter = {
+  about: "Only events since then: 10m, 2026-12-24, 2026-12-24T08:00:00Z, or Unix time in s or ms.",
+};
+const BY: Parameter = {
+  about:
+    "With at, `since` and `until` mean the time at which a device made the event. The answer ends, as with live=0.",
+};
 const FROM: Parameter = {
   about:
     "With disk, only the events on this node's disk, and no keeper is asked. A node that is not a keeper has its own events there.",
@@ -131,12 +138,17 @@ export function readRoutes({ host, clients, streams, readers, groups, problems }
     const hasOnlyMarks = switchIn(query, "marks") ?? false;
     if (hasOnlyMarks && reader === undefined) throw new ClientError("MESH_E_INVALID_INPUT", "marks needs a reader");
     const until = timeIn(query, "until", host.clock.wallMs(), { isEnd: true });
-    const live = switchIn(query, "live") ?? until === undefined;
+    const by = wordIn(query, "by", ["time", "at"]);
+    const mustEnd = until !== undefined || by === "at";
+    const live = switchIn(query, "live") ?? !mustEnd;
     const sinceMs = timeIn(query, "since", host.clock.wallMs());
     const last = quantityIn(query, "last", "whole");
     // Check this now, because a live stream sends status 200 before it starts reading.
-    if (until !== undefined && (live || (last ?? reader) !== undefined))
-      throw new ClientError("MESH_E_INVALID_INPUT", "until does not go with live=1, last or reader");
+    if (mustEnd && (live || (last ?? reader) !== undefined))
+      throw new ClientError(
+        "MESH_E_INVALID_INPUT",
+        `${until === undefined ? "by=at" : "until"} does not go with live=1, last or reader`,
+      );
     const from = wordIn(query, "from", ["disk"]);
     const key = textIn(query, "key");
     const format = formatFor(request);
@@ -186,7 +198,7 @@ export function readRoutes({ host, clients, streams, readers, groups, problems }
       // yet.
       untaken: reader && (() => Math.max(0, stream.events - (readers.countOf(reader) - confirmedBefore!))),
     };
-    const options = { mesh, live, looks: !live, key, from, until, timeoutMs };
+    const options = { mesh, live, looks: !live, key, from, until, by, timeoutMs };
     const beginning = { ...(firstId === undefined && given), ...since };
     // A live stream sends its headers at once, because programs wait for them. A read that is not live delays its
     // headers, so that an early error can still set the HTTP status.
@@ -204,7 +216,7 @@ export function readRoutes({ host, clients, streams, readers, groups, problems }
       read: (reached, signal, own, since) =>
         topics.read(
           topic,
-          { ...options, ...(reached ? { since } : beginning), signal },
+          { ...options, ...(reached ? { since } : beginning), ...(by === "at" && { since: sinceMs }), signal },
           { ...whom, share: own, after: reached ?? position },
         ),
     }).catch((error: MeshError) => {
@@ -238,8 +250,9 @@ export function readRoutes({ host, clients, streams, readers, groups, problems }
         },
         after: { about: "The `position` of the last event that the program has handled." },
         last: { about: "Begin with this many of the newest events.", type: "integer" },
-        since: { about: "Only events since then: 10m, 2026-12-24, 2026-12-24T08:00:00Z, or Unix time in s or ms." },
+        since: SINCE,
         until: UNTIL,
+        by: BY,
         key: {
           about:
             "Only events with these keys, such as berlin/#: + stands for one level, # at the end for all that follow.",
@@ -279,7 +292,9 @@ export function readRoutes({ host, clients, streams, readers, groups, problems }
       query: {
         live: LIVE,
         from: FROM,
+        since: SINCE,
         until: UNTIL,
+        by: BY,
         key: { about: "Only events with these keys." },
         mesh: MESH,
       },

@@ -12,6 +12,7 @@ export function reasonText({ reason, lastContactMs, events }: AwaitedSite, nowMs
     stopped: `has been shut down${since}`,
     sending: `still has ${events ? countedText(events, "event") : "events"} to deliver`,
     "clock-behind": "has a clock that is behind",
+    devices: "has a device that may still hold events",
     unknown: "needs an upgrade before it can answer",
     unlisted: "has written, and is not among the sites",
     "awaiting-copy": "has events that only a switched-off node may still have",

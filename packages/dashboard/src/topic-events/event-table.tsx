@@ -106,8 +106,8 @@ export function EventTable({ mesh, topic, events, receivedAtMs }: EventTableProp
 
 /** Shows the fields of an event that the table has no column for. */
 function EventFields({ event }: { readonly event: TopicEvents["events"][number] }) {
-  const { id, headers = {}, expires, notBefore } = event;
-  const times = Object.entries({ expires, "not before": notBefore }).flatMap(([name, atMs]) =>
+  const { id, headers = {}, at, expires, notBefore } = event;
+  const times = Object.entries({ made: at, expires, "not before": notBefore }).flatMap(([name, atMs]) =>
     atMs === undefined ? [] : `${name} ${new Date(atMs).toLocaleString()}`,
   );
   const lines = [`id ${id}`, ...times, ...Object.entries(headers).map(([name, value]) => `${name}: ${value}`)];

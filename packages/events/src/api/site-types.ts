@@ -135,6 +135,7 @@ export interface CompleteOptions extends CompletenessOptions {
  * - `silent`: the writer is not a member now.
  * - `stopped`: the writer delivered all its events and shut down cleanly, but before the time in the option `until`.
  * - `sending`: the writer is connected, but some of its events have not reached the keeper yet.
+ * - `devices`: a device that is declared at the writer has not reported that it has delivered its events.
  * - `clock-behind`: the writer's clock has not reached the time in the option `until` yet.
  * - `asking`: the writer is a member, but has not yet told the keeper which events it has appended up to `until`.
  * - `unknown`: the writer runs an old version, which cannot report how many events it has appended.
@@ -146,6 +147,7 @@ export type MissingReason =
   | "silent"
   | "stopped"
   | "sending"
+  | "devices"
   | "clock-behind"
   | "asking"
   | "unknown"
@@ -170,6 +172,22 @@ export interface MissingWriter {
   readonly events?: number;
   /** If `reason` is `clock-behind`, this is how far the writer's clock is behind that of the keeper. */
   readonly behindMs?: number;
+  /** If `reason` is `devices`, these are up to ten of the devices. */
+  readonly devices?: readonly AwaitedDevice[];
+}
+
+/** A client that was added with `--writes`. */
+export interface AwaitedDevice {
+  /** The name of the client. */
+  readonly name: string;
+  /** The device has delivered the events that it made before this Unix time. It is 0 if its node knows no such time. */
+  readonly deliveredUntilMs: number;
+  /** The number of events that waited on the device at its last report. */
+  readonly waiting: number;
+  /** The number of events that the node has refused, and that the device still held at its last report. */
+  readonly refused: number;
+  /** Whether the device was closed with an empty outbox. `acceptStopped` counts such a device as complete. */
+  readonly isClosed: boolean;
 }
 
 export type MissingKeeper = Pick<Site, "id" | "name" | "label" | "lastContactMs">;

@@ -142,6 +142,11 @@ export interface ReadTopicOptions {
   // biome-ignore lint/style/noRestrictedGlobals: the type reads no clock
   readonly until?: Date | number | undefined;
   /**
+   * With "at", `since` and `until` select an event that has the field `at` by that field, and the read is not live.
+   * Default: "time".
+   */
+  readonly by?: "time" | "at" | undefined;
+  /**
    * With true, the read returns the stored events and then waits for new events, even while no keeper runs. With false,
    * it returns the events that the running keepers had stored at the time of the call, and those that this node had
    * appended. It then ends, or throws if it cannot be sure that it got all of these events. An event that another node
@@ -195,6 +200,8 @@ export interface TopicEvent<T = unknown> extends Content<T> {
   readonly id: string;
   /** The Unix time in ms at which the event was appended, by the mesh's time. */
   readonly time: number;
+  /** The Unix time in ms at which a device made the event. It is undefined unless the device has sent its age. */
+  readonly at?: number | undefined;
   /** The Unix time in ms from which consumers skip the event. It is undefined if the event never expires. */
   readonly expires: number | undefined;
   /** The Unix time in ms until which groups hold the event back. It is undefined if the event has no delay. */
@@ -431,6 +438,8 @@ export interface WorkEvent<T = unknown> extends Content<T> {
   readonly id: string;
   /** The Unix time in ms at which the event was appended, by the mesh's time. */
   readonly time: number;
+  /** The Unix time in ms at which a device made the event. It is undefined unless the device has sent its age. */
+  readonly at?: number | undefined;
   /** The Unix time in ms from which the group skips the event. It is undefined if the event never expires. */
   readonly expires: number | undefined;
   /** The Unix time in ms until which groups hold the event back. It is undefined if the event has no delay. */

@@ -12,6 +12,7 @@ import {
   type GroupJob,
   type GroupResult,
   hasRoomForGroup,
+  madeAtOf,
   TOPIC_OPERATIONS,
   WORK_LIMITS,
   writerOfId,
@@ -149,7 +150,8 @@ export class Groups {
     const headers = Object.fromEntries(pairs);
     const n = Number(id.slice(id.lastIndexOf("/") + 1));
     const { expiresAtMs: expires, notBeforeMs: notBefore } = times;
-    return { topic, key, headers, isDeletion, from, n, id, time, expires, notBefore, attempt, body, text, json };
+    const at = madeAtOf(topic, time, headers);
+    return { topic, key, headers, isDeletion, from, n, id, time, at, expires, notBefore, attempt, body, text, json };
   }
 
   join(topic: Topic, { onJob, onJoined, onLost, onLeft, finished, user, prefetches, ...join }: Joining): Membership {

@@ -12,7 +12,20 @@ import type { Topics } from "../topics/topics.js";
 import { badOption, checkedFilter, checkedTimeout, positionAfter, reportUnknown } from "../values/arguments.js";
 import { checkedSignal } from "../values/user-values.js";
 
-const OPTIONS = ["mesh", "after", "last", "since", "until", "live", "from", "looks", "key", "timeoutMs", "signal"];
+const OPTIONS = [
+  "mesh",
+  "after",
+  "last",
+  "since",
+  "until",
+  "by",
+  "live",
+  "from",
+  "looks",
+  "key",
+  "timeoutMs",
+  "signal",
+];
 
 /**
  * An internal option that makes `read` return expired events too. `mesh` commands set it when they need the position of
@@ -69,7 +82,10 @@ export function checkedQuery(host: EventsHost, options: ReadTopicOptions): ReadQ
   // Accept null, which a program gets from its database before it has stored a position.
   const after = positionAfter(options.after ?? undefined);
   reportUnknown(host, "read", options, OPTIONS);
-  const { last, since, until, from, live = until === undefined } = options;
+  const { last, since, until, by, from, live = until === undefined && by !== "at" } = options;
+  if (by !== undefined && by !== "time" && by !== "at") throw badOption("by", by, '"time" or "at"');
+  if (by === "at" && (live || last !== undefined))
+    throw new MeshError("MESH_E_BAD_OPTION", 'by: "at" does not go with live: true or last');
   if (from !== undefined && from !== "disk") throw badOption("from", from, '"disk"');
   if (last !== undefined && !(Number.isSafeInteger(last) && last >= 0)) throw badOption("last", last, "a whole number");
   const [sinceMs, untilMs] = [checkedTime("since", since, Math.ceil), checkedTime("until", until, Math.floor)];
@@ -80,7 +96,7 @@ export function checkedQuery(host: EventsHost, options: ReadTopicOptions): ReadQ
   const timeoutMs = checkedTimeout(options.timeoutMs);
   const includeExpired = INCLUDE_EXPIRED in options;
   const [key, failsOnLoss] = [checkedFilter(options.key), !(DESPITE_LOSS in options)];
-  return { after, last, sinceMs, untilMs, from, live, signal, timeoutMs, includeExpired, key, failsOnLoss };
+  return { after, last, sinceMs, untilMs, by, from, live, signal, timeoutMs, includeExpired, key, failsOnLoss };
 }
 
 function checkedTime(name: string, time: ReadTopicOptions["since"], round: (ms: number) => number): number | undefined {

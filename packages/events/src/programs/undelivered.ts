@@ -65,10 +65,10 @@ export async function firstUndeliveredMs(
   const options = { ...query, ...filter, ...(takesExpired && { [INCLUDE_EXPIRED]: true }) };
   const lanes = [...(record.lanes?.positions ?? [])].map(([key, { common }]) => ({ takes: keyMatcher(key), common }));
   for await (const event of read(node, topic, query, options)) {
-    const { time, labels, key, notBefore = 0 } = event;
+    const { time, at = time, labels, key, notBefore = 0 } = event;
     if (holdsBack && notBefore > untilMs) continue;
     if (lanes.some(({ takes, common }) => takes(key) && event.isIn(common))) continue;
-    if (time <= untilMs && wants?.(labels, time) !== false && !event.isIn(position.of(key))) return time;
+    if (at <= untilMs && wants?.(labels, time) !== false && !event.isIn(position.of(key))) return at;
   }
   return undefined;
 }

@@ -3,7 +3,7 @@
  * arbitrary data.
  */
 import type { Completeness, EventLoss, Expectation, MissingKeeper, MissingWriter, Site } from "../api/site-types.js";
-import { expectationIn, isTime } from "./records.js";
+import { deviceIn, expectationIn, isTime } from "./records.js";
 import type { SitesPage } from "./roster-keeper.js";
 import type { RoutineAnswer } from "./verdict.js";
 
@@ -50,6 +50,7 @@ export const isSitesPage = shaped<SitesPage>({
 const isMissingWriter = shaped<MissingWriter>({
   ...{ id: isText, name: isText, label: optional(isText), reason: isText, lastContactMs: optional(isTime) },
   ...{ deliveredUntilMs: optional(isTime), events: optional(Number.isFinite), behindMs: optional(isTime) },
+  devices: optional(listOf((value) => deviceIn(value) !== undefined)),
 });
 
 const isMissingKeeper = shaped<MissingKeeper>({

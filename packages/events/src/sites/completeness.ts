@@ -194,7 +194,9 @@ async function judge(
     if (view !== undefined && standing === "expected") typesOfWriters.add(view.site.type);
     if (view !== undefined && standing === "absent" && !isAbsent) absent.push(view.site);
     const isAwaited = standing === "expected" || standing === "checked";
-    const own = known === undefined ? [] : lossesOf(known, facts, untilMs, offKeepers);
+    // A device may have made a lost event long before it was appended.
+    const lostUntilMs = facts.mark?.devices === undefined ? untilMs : Number.POSITIVE_INFINITY;
+    const own = known === undefined ? [] : lossesOf(known, facts, lostUntilMs, offKeepers);
     losses.push(...own);
     const why = whyLost(facts, own) ?? (isAwaited ? whyMissing(facts, asked, accounted, ofOthers) : undefined);
     if (why === undefined && standing !== "expected") continue;

@@ -8,10 +8,11 @@
 import { attempt, MeshError } from "@meshwork/base";
 import { gateOf, Position, positionToText, writerOf } from "@meshwork/log";
 import { encodeTopicStatusRequest, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import type { DeviceMarks } from "../topics/devices.js";
 import { LOG_END } from "../topics/losses/messages.js";
 import { ownLogEnd } from "../topics/status.js";
 import type { Topics } from "../topics/topics.js";
-import { fieldsIn, isTime, MAX_END_CHARS, undatedIn } from "./records.js";
+import { devicesIn, fieldsIn, isTime, MAX_END_CHARS, undatedIn } from "./records.js";
 
 /**
  * When a keeper asks where a writer's log ends, a writer that runs an earlier version does not report its clock's time.
@@ -28,6 +29,7 @@ export interface LogEnd {
   readonly end: Position;
   /** Like `Watermark.undated`. */
   readonly undated?: string | undefined;
+  readonly devices?: DeviceMarks | undefined;
 }
 
 /**
@@ -60,6 +62,7 @@ export async function askLogEnd(topics: Topics, id: string, topic: string): Prom
     nowMs = askedMs - RUNNING_WRITE_MS,
     position,
     undated,
+    devices,
   } = id === self.id
     ? await ownLogEnd(topics, topics.realms.keyOf(topic))
     : (fieldsIn(await network.request(id, TOPIC_OPERATIONS.status, body)) ?? {});
@@ -67,5 +70,11 @@ export async function askLogEnd(topics: Topics, id: string, topic: string): Prom
   const end = endIn(position).onlyWriter(writerOf(id));
   if (positionToText(end).length > MAX_END_CHARS)
     throw new MeshError("MESH_E_PROTOCOL", "the end of a log is too long");
-  return { askedMs, untilMs: Math.min(askedMs, nowMs), end, undated: undatedIn(undated) };
+  return {
+    askedMs,
+    untilMs: Math.min(askedMs, nowMs),
+    end,
+    undated: undatedIn(undated),
+    devices: devicesIn(devices, askedMs),
+  };
 }

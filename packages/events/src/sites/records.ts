@@ -17,8 +17,9 @@
 import { isNodeId } from "@meshwork/base";
 import { writerOf } from "@meshwork/log";
 import { isNodeType, isOperationName, isSiteLabel, RECORD_LIMITS, SITE_LIMITS } from "@meshwork/protocol";
-import type { Expectation } from "../api/site-types.js";
+import type { AwaitedDevice, Expectation } from "../api/site-types.js";
 import { MAX_UNDATED_CHARS } from "../time/own-stamps.js";
+import { type DeviceMarks, MAX_NAMED_DEVICES } from "../topics/devices.js";
 import { outagesIn, type StoredOutages } from "./outages.js";
 
 /** What one witness knows of one site. All times are by the clock of the witness. */
@@ -69,6 +70,8 @@ export interface Watermark {
   readonly stoppedMs?: number | undefined;
   /** A position that lists the writer's events whose true time is unknown. */
   readonly undated?: string | undefined;
+  /** Is set if devices write through the writer. `end` then also covers the events that they made before `untilMs`. */
+  readonly devices?: DeviceMarks | undefined;
 }
 
 export type RosterRecord =
@@ -101,6 +104,22 @@ export const isTime = (value: unknown): value is number =>
   Number.isSafeInteger(value) && (value as number) >= 0 && (value as number) <= MAX_DATE_MS;
 
 export const undatedIn = (value: unknown): string | undefined => (isText(value, MAX_UNDATED_CHARS) ? value : undefined);
+
+export function deviceIn(value: unknown): AwaitedDevice | undefined {
+  const { name, deliveredUntilMs, waiting, refused, isClosed } = (value ?? {}) as Fields;
+  if (!isText(name, RECORD_LIMITS.stringBytes) || !isTime(deliveredUntilMs) || !isTime(waiting) || !isTime(refused))
+    return undefined;
+  return { name, deliveredUntilMs, waiting, refused, isClosed: isClosed === true };
+}
+
+/** Returns undefined unless the value is valid. The marks that a writer reports count only up to `latestMs`. */
+export function devicesIn(value: unknown, latestMs = MAX_DATE_MS): DeviceMarks | undefined {
+  const { untilMs, openUntilMs, named: given } = (value ?? {}) as Fields;
+  if (!isTime(untilMs) || !isTime(openUntilMs) || !Array.isArray(given)) return undefined;
+  const named = given.slice(0, MAX_NAMED_DEVICES).map(deviceIn);
+  if (!named.every((device) => device !== undefined)) return undefined;
+  return { untilMs: Math.min(untilMs, latestMs), openUntilMs: Math.min(openUntilMs, latestMs), named };
+}
 
 export function keyOf(record: RosterRecord): string {
   switch (record.kind) {
@@ -171,6 +190,7 @@ function recordOf(kind: string | undefined, first: string, second: string, field
           end,
           stoppedMs: isTime(stoppedMs) ? stoppedMs : undefined,
           undated: undatedIn(fields.undated),
+          devices: devicesIn(fields.devices),
         },
       };
     }

@@ -34,7 +34,7 @@ const bad = (why: string) => new MeshError("MESH_E_BAD_ARGUMENT", why);
 
 /** Validates a request. If it is invalid, throws MESH_E_BAD_ARGUMENT with a message that can be shown to the user. */
 export function checkedRequest(fields: Readonly<Record<string, unknown>> | undefined): SitesRequest {
-  const { ask, after, id, site, type, label, topic, untilMs, acceptStopped, nowMs, ends, isAll } = fields ?? {};
+  const { ask, after, id, site, type, label, topic, untilMs, acceptStopped, nowMs, withDevices } = fields ?? {};
   switch (ask) {
     case "list":
       return { ask, after: typeof after === "string" ? after : "" };
@@ -62,12 +62,22 @@ export function checkedRequest(fields: Readonly<Record<string, unknown>> | undef
         ...(isTime(fields?.maxAgeMs) && { maxAgeMs: fields.maxAgeMs }),
       };
     case "stopped":
-      if (!isTime(nowMs) || !Array.isArray(ends) || ends.length > MAX_TOPICS || !ends.every(isEnd))
-        throw bad(`a site that has stopped names its time, and its ends in at most ${MAX_TOPICS} topics`);
-      return { ask, nowMs, ends, isAll: isAll === true };
+      if (!isTime(nowMs)) throw bad("a site that has stopped names its time");
+      return {
+        ask,
+        nowMs,
+        ...checkedEnds(fields),
+        ...(withDevices !== undefined && { withDevices: checkedEnds(withDevices) }),
+      };
     default:
       throw bad("the request is not one that the roster knows");
   }
+}
+
+function checkedEnds(fields: unknown): Pick<LastWords, "ends" | "isAll"> {
+  const { ends, isAll } = (fields ?? {}) as Record<string, unknown>;
+  if (Array.isArray(ends) && ends.length <= MAX_TOPICS && ends.every(isEnd)) return { ends, isAll: isAll === true };
+  throw bad(`a site that has stopped names its ends in at most ${MAX_TOPICS} topics`);
 }
 
 function isEnd(pair: unknown): pair is [topic: string, end: string] {

@@ -15,7 +15,7 @@ import type { Topics } from "../topics/topics.js";
 import type { RosterParts } from "./completeness.js";
 import { isOfPrograms, storedEventsOf } from "./holdings.js";
 import { endIn } from "./log-end.js";
-import { undatedIn } from "./records.js";
+import { devicesIn, undatedIn } from "./records.js";
 import { OVERHEAD_BYTES } from "./roster.js";
 import { MIN_CHANGE_GAP_MS } from "./witness.js";
 
@@ -51,14 +51,21 @@ function topicsWrittenBy(topics: Topics, id: string): string[] {
   return written.map(({ key }) => nameOf(key));
 }
 
+export type LastEnd = readonly [topic: string, end: string, undated?: unknown, devices?: unknown];
+
 /** The message that a stopping site sends after it has closed its logs. */
 export interface LastWords {
   /** The Unix time at which the site sent this message, by the site's clock. */
   readonly nowMs: number;
   /** For each topic, a position that lists the events that the site has written, and `Watermark.undated`. */
-  readonly ends: readonly (readonly [topic: string, end: string, undated?: unknown])[];
+  readonly ends: readonly LastEnd[];
   /** Whether `ends` lists all topics in which the site has events. */
   readonly isAll: boolean;
+  /**
+   * The topics to which devices write. They stand apart, because keepers of earlier versions would take them as complete
+   * up to `nowMs`. Its `isAll` covers both lists.
+   */
+  readonly withDevices?: Pick<LastWords, "ends" | "isAll">;
 }
 
 export class Rounds {
@@ -108,15 +115,22 @@ export class Rounds {
         void watermarks.ask({ topic, id, isExpected: expected.includes(topic) }, nowMs - AFTER_RETURN_MS);
     }
     for (const { id } of isHourly ? members.entries(self.mesh) : [])
-      for (const topic of isAsker(id) ? this.#declaredOf(id) : [])
-        void watermarks.ask({ topic, id, isExpected: true }, nowMs - (nowMs % HOUR_MS));
+      for (const topic of isAsker(id) ? this.#declaredOf(id) : []) {
+        const hourMs = nowMs - (nowMs % HOUR_MS);
+        const { devices, askedMs = 0 } = watermarks.heardOf(writerOf(id), topic)?.latest ?? {};
+        // A device that has not reported within a minute is switched off, so further attempts would be wasted.
+        if (devices === undefined || askedMs < hourMs + 60_000)
+          void watermarks.ask({ topic, id, isExpected: true }, hourMs);
+      }
   }
 
   /**
    * Records the last watermarks of a site that has stopped. The site has closed its logs and cannot append any more, so
    * the watermarks are valid up to now.
    */
-  async stopped(id: string, { nowMs, ends, isAll }: LastWords, share: Share): Promise<void> {
+  async stopped(id: string, words: LastWords, share: Share): Promise<void> {
+    const { nowMs, withDevices } = words;
+    const [ends, { isAll }] = [[...words.ends, ...(withDevices?.ends ?? [])], withDevices ?? words];
     const { topics, store, witness, watermarks } = this.#parts;
     const askedMs = Math.floor(topics.host.clock.wallMs());
     if (witness.viewOf(writerOf(id)) === undefined) {
@@ -140,8 +154,10 @@ export class Rounds {
         share.account.hold("rosterRecords", OVERHEAD_BYTES + topic.length + text.length);
       const hold = share.account.hold("rosterRecords", memoryOf(end));
       const question = { topic, id, isExpected: true };
-      const undated = undatedIn(ends.find(([name]) => name === topic)?.[2]);
-      watermarks.take({ question, undated, askedMs, untilMs: Math.min(askedMs, nowMs), end, isLast: true, hold });
+      const [, , undated, marks] = ends.find(([name]) => name === topic) ?? [];
+      const devices = devicesIn(marks, askedMs);
+      const untilMs = Math.min(askedMs, nowMs, marks === undefined ? nowMs : (devices?.untilMs ?? 0));
+      watermarks.take({ question, undated: undatedIn(undated), devices, askedMs, untilMs, end, isLast: true, hold });
     };
     const known = expected.filter((topic) => texts.has(topic));
     for (const topic of known) {

@@ -127,6 +127,13 @@ export function whyMissing(
     lastContactMs,
     ...(deliveredUntilMs !== undefined && { deliveredUntilMs }),
   };
+  // The newest answer may name a device that has been opened again since the watermark.
+  const { named = [] } = (heard?.latest ?? mark)?.devices ?? {};
+  const devices = named.filter(
+    (each) => each.deliveredUntilMs <= asked.untilMs && !(asked.acceptStopped && each.isClosed),
+  );
+  const isAccepted = asked.acceptStopped && lacking === 0 && (mark!.devices?.openUntilMs ?? 0) > asked.untilMs;
+  if (isAccepted && devices.length === 0) return undefined;
   if (state === "stopped" && lacking === 0 && (mark!.stoppedMs ?? -1) >= view.cameMs)
     return asked.acceptStopped ? undefined : { ...writer, reason: "stopped" };
   // The watermark's events were delivered, but this keeper lacks some. Either it has not yet copied them from another
@@ -135,12 +142,15 @@ export function whyMissing(
     const isComing = state === "present" || ofOthers.some((other) => lackingOf(other, mark!) === 0);
     return { ...writer, reason: isComing ? "sending" : "silent", events: lacking };
   }
+  if (devices.length > 0 && (state === "present" || state === "stopped"))
+    return { ...writer, reason: "devices", devices };
   if (state !== "present") return { ...writer, reason: state === "unknown" ? "asking" : "silent" };
   if (heard?.failure?.code === "MESH_E_NO_SUCH_OPERATION") return { ...writer, reason: "unknown" };
   const covering = heard?.waiting.find(({ untilMs }) => untilMs > asked.untilMs);
   if (covering !== undefined) return { ...writer, reason: "sending", events: stored.countLacking(covering.end) };
   const { askedMs = 0, untilMs = 0 } = heard?.latest ?? {};
-  const isBehind = askedMs > asked.untilMs && untilMs <= asked.untilMs && askedMs - untilMs >= NAMED_SKEW_MS;
+  const isBehind =
+    named.length === 0 && askedMs > asked.untilMs && untilMs <= asked.untilMs && askedMs - untilMs >= NAMED_SKEW_MS;
   return isBehind
     ? { ...writer, reason: "clock-behind", behindMs: askedMs - untilMs }
     : { ...writer, reason: "asking" };

@@ -18,10 +18,11 @@
 
 import { setMaxListeners } from "node:events";
 import { type Hold, type MeshError, type Share, setNewest, sleep, within } from "@meshwork/base";
-import { type Position, positionToText, writerOf } from "@meshwork/log";
+import { type Position, writerOf } from "@meshwork/log";
 import type { Topics } from "../topics/topics.js";
 import { storedEventsOf } from "./holdings.js";
-import { allUndated, askLogEnd, type LogEnd } from "./log-end.js";
+import { askLogEnd, type LogEnd } from "./log-end.js";
+import { isNews, markAfter } from "./next-mark.js";
 import { MAX_AHEAD_MS, type RosterRecord, type Watermark } from "./records.js";
 import type { RosterStore } from "./roster-store.js";
 
@@ -192,7 +193,7 @@ export class Watermarks {
    */
   async ask(question: Question, untilMs: number, signal?: AbortSignal): Promise<void> {
     if (this.isAnswered(question, untilMs)) return;
-    const { clock } = this.#topics.host;
+    const { clock, members } = this.#topics.host;
     const heard = this.#heardFor(question);
     // Try twice. If the writer's clock is a little behind, its first answer does not reach `untilMs` yet.
     for (let attempts = 2; attempts > 0 && !this.#signal.aborted; attempts--) {
@@ -200,7 +201,10 @@ export class Watermarks {
       const { latest } = heard;
       const isUsable = latest !== undefined && !this.#isAhead(latest) && (needsRecord(latest) || !question.isExpected);
       if (isUsable && latest.untilMs > untilMs) return;
-      const clockMs = isUsable ? Math.min(untilMs + 1 - latest.untilMs, SLOW_CLOCK_MS) : 0;
+      // A device can deliver at any moment, but a leaf pays for each query.
+      const mayLeap = latest?.devices !== undefined && members.homeOf?.(question.id) === undefined;
+      if (mayLeap && attempts === 1) return;
+      const clockMs = isUsable && !mayLeap ? Math.min(untilMs + 1 - latest.untilMs, SLOW_CLOCK_MS) : 0;
       const sinceMs = Math.abs(clock.wallMs() - (latest?.askedMs ?? 0));
       const waitMs = Math.max(heard.nextAtMs - clock.nowMs(), clockMs - sinceMs);
       if (waitMs > PATIENCE_MS) return;
@@ -301,14 +305,14 @@ export class Watermarks {
     for (const [heard, ofTopic] of this.#unsettled) {
       if (ofTopic !== topic) continue;
       const reached = heard.waiting.findLastIndex(({ end }) => stored.contains(end));
-      const { question, askedMs, untilMs, end, isLast, undated } = heard.waiting[Math.max(0, reached)]!;
-      const site = writerOf(question.id);
-      const known = this.markOf(site, topic);
+      const answer = heard.waiting[Math.max(0, reached)]!;
+      const site = writerOf(answer.question.id);
       settled.set(heard, heard.waiting.slice(0, reached + 1));
-      if (reached < 0 ? known !== undefined : untilMs < (known?.untilMs ?? 0)) continue;
-      const times = reached < 0 ? { untilMs: 0 } : { untilMs, stoppedMs: isLast ? askedMs : undefined };
-      heard.mark = { ...times, end: positionToText(end), undated: allUndated(undated, known?.undated) };
-      records.push({ kind: "mark", site, topic, value: heard.mark });
+      const value = markAfter(this.markOf(site, topic), answer, reached >= 0);
+      if (value === undefined) continue;
+      heard.mark = value;
+      if (isNews(value, this.#store.roster.sites.get(site)?.marks.get(topic)))
+        records.push({ kind: "mark", site, topic, value });
     }
     try {
       await this.#store.write(records);

@@ -9,6 +9,7 @@ import { Random } from "@meshwork/protocol/testing";
 import type { Network } from "@meshwork/replicator";
 import type { Link } from "@meshwork/replicator/testing";
 import type { KeepLimits } from "../api/types.js";
+import type { DeclaredDevices } from "../host.js";
 import { VirtualBucket } from "./virtual-bucket.js";
 import { VirtualDrive } from "./virtual-drive.js";
 import { LEAF_SILENCE_MS, VirtualLeaf } from "./virtual-leaf.js";
@@ -56,6 +57,7 @@ export class VirtualMachine {
   options: MachineOptions;
   /** The machine's wall clock is ahead by this time. */
   clockErrorMs = 0;
+  devices: DeclaredDevices = new Map();
   /** Until the first call of `VirtualMesh.boot`, each process counts as a boot of its own. */
   boot: VirtualNodeOptions["boot"];
   /** The newest rules that have reached the machine. They outlive its processes. */
@@ -187,6 +189,7 @@ export class VirtualMesh {
       keep: new Map(Array.isArray(keep) ? keep.map((topic) => [topic, {}]) : Object.entries(keep)),
       wallMs: () => Math.floor(EPOCH_MS + this.clock.nowMs() + machine.clockErrorMs),
       boot: machine.boot,
+      declaredDevices: () => machine.devices,
       rules: () => machine.rules,
       admission: this.isClosed ? machine.admission : undefined,
       credential: this.provesTypes ? machine.pass : undefined,

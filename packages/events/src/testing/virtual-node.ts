@@ -31,6 +31,7 @@ export interface VirtualNodeOptions extends EventsOptions, Pick<VirtualNetworkOp
   readonly generation: number;
   readonly clock: VirtualClock;
   readonly random: Random;
+  readonly declaredDevices?: EventsHost["declaredDevices"];
   readonly drive: VirtualDrive;
   readonly bucket: VirtualBucket;
   readonly wallMs: () => number;
@@ -140,6 +141,7 @@ export class VirtualNode {
       shares: new Shares(),
       members: this.members,
       leaf: options.leaf,
+      declaredDevices: options.declaredDevices,
       access: {
         ...OPEN_MESH,
         ...(options.admission && { admissionOf: () => options.admission, credentialOf: (_, id) => options.passOf(id) }),

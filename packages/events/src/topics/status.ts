@@ -5,7 +5,7 @@
  */
 
 import { MeshError, type Share } from "@meshwork/base";
-import { joinLosses, type Log, type Position, positionToText, writerOf } from "@meshwork/log";
+import { joinLosses, type Log, Position, positionToText, writerOf } from "@meshwork/log";
 import {
   classify,
   classifyName,
@@ -16,6 +16,7 @@ import {
 } from "@meshwork/protocol";
 import { meshOf, nameOf } from "../topic-keys.js";
 import { StoredKinds } from "./access/stored-kinds.js";
+import type { DeviceMarks } from "./devices.js";
 import {
   archiveFiguresOf,
   emptyFigures,
@@ -26,6 +27,8 @@ import {
 } from "./figures/topic-figures.js";
 import { LOG_END, reportOf } from "./losses/messages.js";
 import type { Topics } from "./topics.js";
+
+const NO_INCARNATION = "ffffffffffff";
 
 /** Returns the groups or the clients that use a topic. */
 export type StatusSource = (key: string) => TopicUsers | Promise<TopicUsers>;
@@ -148,12 +151,35 @@ export class Status {
  * Returns this node's watermark for a topic: the current time, and a position that covers every event that this node
  * appended before then. `asked` is one of the values of `LOG_END`.
  */
-export async function ownLogEnd(
-  { host, replicas, losses }: Topics,
-  key: string,
-  asked: number = LOG_END.plain,
-): Promise<{ nowMs: number; position: string; undated?: string | undefined }> {
-  await (await replicas.existing(key))?.stamps?.settled();
+export async function ownLogEnd(topics: Topics, key: string, asked: number = LOG_END.plain): Promise<OwnEnd> {
+  await (await topics.replicas.existing(key))?.stamps?.settled();
+  const devices = asked === LOG_END.plain ? topics.devices.marksOf(key) : undefined;
+  const end = await endOfLog(topics, key, asked);
+  if (devices === undefined) return end;
+  // Keepers of earlier versions ignore the field `devices`. The earlier time makes them wait too.
+  const nowMs = Math.min(end.nowMs, devices.untilMs);
+  return { ...end, nowMs, position: end.position || emptyEndOf(topics.host.self.id), devices };
+}
+
+interface OwnEnd {
+  readonly nowMs: number;
+  readonly position: string;
+  readonly undated?: string | undefined;
+  readonly devices?: DeviceMarks;
+}
+
+/**
+ * Returns a position that names the writer, but none of its events. Keepers of all versions then count the node as a
+ * writer, although its first events are still on a device.
+ */
+export function emptyEndOf(id: string): string {
+  const [end, writer] = [new Position(), writerOf(id)];
+  end.add(writer, NO_INCARNATION, 1);
+  end.remove(writer, NO_INCARNATION, 1, 1);
+  return positionToText(end);
+}
+
+async function endOfLog({ host, replicas, losses }: Topics, key: string, asked: number): Promise<OwnEnd> {
   const nowMs = Math.floor(host.clock.wallMs());
   const replica = await replicas.existing(key);
   const reportFor = (log?: Log) => asked === LOG_END.withReport && reportOf(log, writerOf(host.self.id));

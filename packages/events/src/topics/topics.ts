@@ -31,6 +31,7 @@ import { FamilyBytes } from "./companions/family-bytes.js";
 import { GroupCopies } from "./companions/group-copies.js";
 import { ProgramEvents } from "./companions/program-events.js";
 import { DelayChecks } from "./delay-checks.js";
+import { Devices } from "./devices.js";
 import { Keepers } from "./keepers.js";
 import { covers, KeptSet } from "./kept-set.js";
 import { Losses } from "./losses/losses.js";
@@ -110,6 +111,7 @@ export class Topics {
   readonly claims = new Claims();
   readonly family: FamilyBytes;
   readonly programs: ProgramEvents;
+  readonly devices: Devices;
   readonly delays: DelayChecks;
   readonly intake: CompanionIntake;
   /**
@@ -229,6 +231,7 @@ export class Topics {
       rules,
     };
     this.host = host;
+    this.devices = new Devices(host);
     this.kept = kept;
     this.realms = realms;
     this.rules = rules;

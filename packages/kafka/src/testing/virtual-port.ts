@@ -47,6 +47,7 @@ export class VirtualClients implements ClientList {
       mqttPublish: [],
       mqttSubscribe: [],
       mqttIds: [],
+      writes: [],
       origins: [],
     };
     this.#byName.set(name, { name, token: name.toUpperCase(), append: [], read: [], ...others, ...rights });

@@ -20,6 +20,7 @@ import { isAloneIn } from "../directory/directories.js";
 import { channelOf } from "../events/channels.js";
 import { hostClockOf } from "../events/clock.js";
 import { dataFolder } from "../events/data-folder.js";
+import { declaredDevicesIn } from "../events/declared-devices.js";
 import { onBrowserGone, watchHttpRequests } from "../events/http-clients.js";
 import { logNotice } from "../events/notices.js";
 import { ThreadDeflater } from "../events/thread-deflater.js";
@@ -103,6 +104,7 @@ function hostOf(parts: NodeComponents, links: EventsLinks): EventsHost {
     clock: hostClockOf(parts.time),
     time: parts.time,
     random: { next: Math.random, bytes: randomBytes },
+    declaredDevices: declaredDevicesIn(dataDir),
     diskAt: (directory) => dataFolder(dataDir, directory, options.syncEveryMs, parts.problems),
     ...(parts.bucket && { bucket: parts.bucket }),
     network: networkOf(parts, links, members),

@@ -15,6 +15,7 @@ export interface EventFacts {
   readonly n: number;
   readonly id: string;
   readonly time: number;
+  readonly at?: number | undefined;
   /** Only a read counts missed events, so a job lacks this property. */
   readonly missed?: number;
   readonly isDeletion: boolean;
@@ -111,6 +112,12 @@ export const EVENT_FIELDS = [
     type: "time",
     about: "The Unix time in ms until which groups hold the event back.",
     of: (event) => event.notBefore,
+  },
+  {
+    name: "at",
+    type: "time",
+    about: "The Unix time in ms at which a device made the event, if the device has sent its age.",
+    of: (event) => event.at,
   },
 ] as const satisfies readonly EventField[];
 

@@ -23,7 +23,7 @@ import type { HubWorld } from "./world.js";
 const BUFFERED_WRITES = 2;
 const CLIENT: Client = {
   ...{ name: "shop", token: "", append: ["*"], read: ["*"], work: ["*"], call: [] },
-  ...{ manage: [], mqtt: [], mqttPublish: [], mqttSubscribe: [], mqttIds: [], origins: [] },
+  ...{ writes: [], manage: [], mqtt: [], mqttPublish: [], mqttSubscribe: [], mqttIds: [], origins: [] },
 };
 
 type PortWorld = Pick<HubWorld, "log" | "find" | "call">;
@@ -211,7 +211,10 @@ export class HttpPort {
       const query = parseQuery(queryText);
       checkQuery(route, query);
       await route.run({
-        ...({ request: { method, headers }, response } as unknown as Pick<Exchange, "request" | "response">),
+        ...({ request: { method, url, headers, rawHeaders: [] }, response } as unknown as Pick<
+          Exchange,
+          "request" | "response"
+        >),
         ...{ client: CLIENT, share, params, query },
         untilDone: () => ofRoute,
         onWritten: () => {},

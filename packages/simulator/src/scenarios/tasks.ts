@@ -9,6 +9,7 @@ import { runEvents } from "../events/run-events.js";
 import { runHubs } from "../hubs/run-hubs.js";
 import { runJobs } from "../jobs/run-jobs.js";
 import { runKafka } from "../kafka/run-kafka.js";
+import { runShops } from "../shops/run-shops.js";
 import { runTopics } from "../topics/run-topics.js";
 import { runUplinks } from "../uplinks/run-uplinks.js";
 import { runWebhooks } from "../webhooks/run-webhooks.js";
@@ -40,6 +41,7 @@ const SCENARIOS = {
   scale: runScale,
   swarm: runSwarm,
   topics: runTopics,
+  shops: runShops,
   uplinks: runUplinks,
 };
 

@@ -26,12 +26,16 @@ export interface NodeFlags extends MeshFlags {
 export const withNode = (command: Command): Command => withMeshFlags(command, "node").addOption(jsonOption());
 
 /**
- * Throws if the node is of a version without idempotency keys, conditional changes and delays. After an upgrade, a
+ * Throws if the node is of a version that does not know the flag. After an upgrade, a
  * command can run inside such a node, which would ignore the option.
  */
-export function checkKnows(node: MeshNode, flag: "--idempotency-key" | "--if-id" | "--delay" | "--not-before"): void {
+export function checkKnows(
+  node: MeshNode,
+  flag: "--idempotency-key" | "--if-id" | "--delay" | "--not-before" | "--by" | "--writes",
+): void {
   const { events }: { readonly events?: object } = "events" in node ? runtimeOf(node) : {};
-  if (events === undefined || !("repeats" in events))
+  const part = flag === "--by" || flag === "--writes" ? "devices" : "repeats";
+  if (events === undefined || !(part in events))
     throw undecided(`${node.name} runs a version that does not know ${flag}`, "restart the node");
 }
 

@@ -11,6 +11,8 @@ export interface ReadQuery extends Pacing {
   readonly sinceMs?: number | undefined;
   /** The read leaves out events from after this Unix time. They do not count as read in the positions of its events. */
   readonly untilMs?: number | undefined;
+  /** With "at", `sinceMs` and `untilMs` apply to the field `at` of the events that have it. */
+  readonly by?: "time" | "at" | undefined;
   /** The read returns only events whose keys match this filter. */
   readonly key?: string | undefined;
   readonly includeExpired?: boolean | undefined;

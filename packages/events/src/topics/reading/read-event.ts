@@ -24,12 +24,14 @@ import {
   type LabelledEvent,
   LoneKeyReader,
   labelledEventIn,
+  madeAtOf,
 } from "@meshwork/protocol";
 import type { LostRange, Reading } from "@meshwork/replicator";
 import type { TopicEvent } from "../../api/types.js";
 import type { EventsHost, HostClock } from "../../host.js";
 import { BODY_READERS } from "../../values/user-values.js";
 import { EventCursor, type Skim } from "./event-cursor.js";
+import { type Part, splitAt } from "./made-until.js";
 import type { ReadQuery } from "./query.js";
 
 /** A run is a sequence of consecutive events that belong to one batch and are new to the reader. */
@@ -50,6 +52,8 @@ export interface EventReading extends Reading, Pick<ReadQuery, "isLazy"> {
    * `lost` holds the lost events that the read has passed while it skipped, until a delivered event counts them.
    */
   readonly end?: { readonly untilMs: number; readonly skipped: Position; readonly lost: LostRange[] } | undefined;
+  /** Is set if the read selects by the field `at`. It then leaves out the events that were made before this time. */
+  readonly madeSinceMs?: number | undefined;
 }
 
 const NO_HEADERS = Object.freeze({});
@@ -70,21 +74,28 @@ export function newEvents(
     losses,
     end,
     isEarly,
-  }: Pick<EventReading, "position" | "key" | "includeExpired" | "isLazy" | "losses" | "end" | "isEarly">,
+    madeSinceMs,
+  }: Pick<
+    EventReading,
+    "position" | "key" | "includeExpired" | "isLazy" | "losses" | "end" | "isEarly" | "madeSinceMs"
+  >,
   { members, clock }: Pick<EventsHost, "members" | "clock">,
 ): ReadEvent[] {
   const isKeyWanted = key === undefined ? undefined : keyMatcher(key);
   const runs: Run[] = [];
   const positions = new Positions(position.copy(), runs, end?.skipped, isEarly?.() === true);
-  const events: ReadEvent[] = [];
+  let events: ReadEvent[] = [];
   for (const batch of batches) {
     const { id, writer, incarnation, origin } = batch;
     position.incarnations.learnIfUnknown(writer, incarnation, origin);
     const missing = position.missing(writer, incarnation, batch.first, batch.last);
     if (missing.length === 0) continue;
     const from = { id, name: members.byId(id)?.name };
-    for (const [first, last] of missing) {
-      if (end !== undefined && batch.timeMs > end.untilMs) {
+    const isAfterEnd = end !== undefined && batch.timeMs > end.untilMs;
+    const parts: readonly Part[] =
+      isAfterEnd && madeSinceMs !== undefined ? splitAt(topic, batch, missing, end.untilMs) : missing;
+    for (const [first, last, isMadeInTime] of parts) {
+      if (isAfterEnd && !isMadeInTime) {
         const reached = losses?.lastEventsReached() ?? [];
         end.lost.push(...reached);
         addGaps(position, reached).add(writer, incarnation, first, last);
@@ -100,6 +111,7 @@ export function newEvents(
       addEvents(events, run, key === undefined ? lacking : 0, isKeyWanted, includeExpired ? undefined : clock);
     }
   }
+  if (madeSinceMs) events = events.filter(({ at, time }) => (at ?? time) >= madeSinceMs);
   const lastRun = isLazy ? runs.at(-1) : undefined;
   if (lastRun !== undefined) addEvents(events, lastRun, 0, undefined, undefined, lastRun.last);
   let lost = isLazy || events.length === 0 ? undefined : losses?.lastEventsReached();
@@ -176,6 +188,7 @@ export class ReadEvent implements TopicEvent {
   readonly from: TopicEvent["from"];
   readonly n: number;
   readonly time: number;
+  readonly at: number | undefined;
   readonly expires: number | undefined;
   readonly notBefore: number | undefined;
   missed: number;
@@ -208,6 +221,7 @@ export class ReadEvent implements TopicEvent {
     this.from = run.from;
     this.n = n;
     this.time = run.batch.timeMs;
+    this.at = labels && madeAtOf(run.topic, this.time, labels.headers);
     this.expires = labels?.expiresAtMs;
     this.notBefore = labels?.notBeforeMs;
     this.missed = missed;

@@ -191,6 +191,7 @@ export class Readings {
         ...{ position, seenBefore, askedAtMs, live, timeoutMs, signal, untaken },
         beginning: last === undefined && sinceMs === undefined ? undefined : { last, sinceMs },
         end: untilMs === undefined ? undefined : { untilMs, skipped: new Position(position.incarnations), lost: [] },
+        madeSinceMs: query.by === "at" ? (sinceMs ?? 0) : undefined,
         key: query.key,
         onChunk: query.onChunk,
         onKept: query.onKept,
@@ -223,7 +224,9 @@ export class Readings {
   }
 
   #lossesOf(name: string, query: ReadQuery, position: Position): ReadLosses {
-    const { sinceMs, untilMs, key, live = false, failsOnLoss, tracking } = query;
+    const { sinceMs, key, live = false, failsOnLoss, tracking } = query;
+    // A lost event may have been made long before it was appended.
+    const untilMs = query.by === "at" ? undefined : query.untilMs;
     const onLoss = (error: MeshError | undefined) => {
       query.onLoss?.(error);
       if (error === undefined) return;
