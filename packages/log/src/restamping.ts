@@ -109,6 +109,7 @@ export class Restamping {
       await files.indexes.remove(name);
     }
     await this.discard();
+    await files.newestTime.search();
   }
 
   async discard(): Promise<void> {

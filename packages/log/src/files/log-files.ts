@@ -21,6 +21,7 @@ import type { Loss } from "./loss-format.js";
 import { describeLosses } from "./loss-periods.js";
 import type { LossRecords } from "./loss-records.js";
 import { snapshotOf } from "./losses.js";
+import { NewestTime } from "./newest-time.js";
 import { openFiles } from "./open-files.js";
 import type { LogFilesOptions } from "./options.js";
 import { OwnCopies } from "./own-copies.js";
@@ -39,8 +40,7 @@ export class LogFiles {
   #files: LogFile[] = [];
   readonly #last: LastFile;
   readonly #ownCopies: OwnCopies;
-  /** The time of the newest event, by its writer's clock. Events with a timestamp in the future are ignored. */
-  #newestMs = 0;
+  readonly newestTime: NewestTime;
   #absences!: Absences;
   /** Counts how often the log has marked events as lost. */
   #losses = 0;
@@ -63,6 +63,7 @@ export class LogFiles {
     this.#options = options;
     this.seen = new Position(disk.known);
     this.indexes = new Indexes({ disk, blockBytes, cache, onDamage: (damage) => this.report(damage) });
+    this.newestTime = new NewestTime(this, options.now);
     this.#checkedAtMs = options.clock.nowMs();
     this.scans = new DamageScans({
       snapshot: () => snapshotOf(disk, this.#files, this.seen),
@@ -100,7 +101,7 @@ export class LogFiles {
       files: () => this.#files,
       setFiles: (files) => (this.#files = files),
       absences: () => this.#absences,
-      newestMs: () => this.#newestMs,
+      newestMs: () => this.newestTime.ms,
       isClosed: () => this.#isClosed,
       hasUnrecordedLoss: () => this.#hasUnrecordedLoss,
       restoreFrom: (name) => this.#ownCopies.restoreFrom(name),
@@ -125,7 +126,7 @@ export class LogFiles {
       begin: (files, absences, newestMs) => {
         log.#files = files;
         log.#absences = absences;
-        log.#newestMs = newestMs;
+        log.newestTime.note(newestMs);
       },
       continueIn: (file, last, zerosEnd) => log.#last.continueIn(file, last, zerosEnd),
       lose: (events, damage, missing) => log.#loseNow(events, damage, missing),
@@ -167,7 +168,7 @@ export class LogFiles {
   }
 
   ageOf(timeMs: number): number {
-    return Math.min(this.#options.now(), this.#newestMs) - timeMs;
+    return Math.min(this.#options.now(), this.newestTime.ms) - timeMs;
   }
 
   betweenWrites<T>(work: () => Promise<T>): Promise<T> {
@@ -211,7 +212,7 @@ export class LogFiles {
     for (const batch of batches) {
       recordBatch(this.seen, batch);
       events += batch.last - batch.first + 1;
-      if (batch.timeMs <= nowMs) this.#newestMs = Math.max(this.#newestMs, batch.timeMs);
+      this.newestTime.note(batch.timeMs, nowMs);
     }
     this.#bound?.wrote(events);
     this.following.follower?.onStored(batches);

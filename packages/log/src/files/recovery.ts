@@ -209,6 +209,7 @@ export async function timesOf(
 ): Promise<{ oldestMs: number; newestMs: number } | undefined> {
   const index = await indexes.of({ name, size });
   if (index.newestMs <= nowMs) return index.count > 0 ? index : undefined;
+  if (index.oldestMs > nowMs) return undefined;
   return withLogFile(disk, name, async (file) => {
     let [oldestMs, newestMs] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
     await file.readAll(size, ({ timeMs }) => {

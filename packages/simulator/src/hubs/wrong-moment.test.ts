@@ -168,3 +168,17 @@ test("a read by time finds the events behind files that were written under an un
     for (let n = 0; n < 10; n++) await office.append("sales", n);
     expect(await textsOf(office, "sales", { since })).toEqual(["today"]);
   }));
+
+test("after a keeper's own wrong moment, retention measures from the newest event again", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: { sales: { days: 1 / 48 } }, fileBytes: 500 });
+    for (let n = 0; n < 10; n++) await office.append("sales", n);
+    mesh.machine("office").clockErrorMs = YEAR_MS;
+    await office.append("sales", "ahead");
+    mesh.machine("office").clockErrorMs = 0;
+    await mesh.sleep(7_500_000);
+    expect(await textsOf(office, "sales")).toHaveLength(11);
+    await office.append("sales", "late");
+    await mesh.sleep(3_700_000);
+    expect(await textsOf(office, "sales")).not.toContain("0");
+  }));
