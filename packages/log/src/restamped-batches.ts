@@ -10,6 +10,8 @@ export interface TimeShift {
   readonly first: number;
   readonly last: number;
   readonly byMs: number;
+  /** The wrong time of the first event. */
+  readonly firstMs: number;
 }
 
 type Signer = Pick<LogOptions, "topic" | "id" | "sign" | "verify">;
@@ -25,6 +27,9 @@ export function restamper(signer: Signer, shifts: readonly TimeShift[]): (batch:
     const { id, incarnation, first, last, timeMs } = batch;
     const shift = shifts.find((each) => each.incarnation === incarnation && each.first <= first && last <= each.last);
     if (id !== signer.id || shift === undefined) return batch;
+    // A backup of a running node can hold the corrected file together with the earlier record of the wrong times.
+    const hasMoved = Math.abs(timeMs - shift.firstMs - shift.byMs) < 1 && Math.abs(shift.byMs) > 1;
+    if (first === shift.first && hasMoved) throw new Error("the events have already been corrected");
     const moveChange = (oldMs: number): number => {
       const newMs = movedChangeTime(oldMs, timeMs, shift.byMs);
       if (oldMs !== change.oldMs || Math.abs(newMs - change.newMs) > ONE_CHANGE_MS) change = { oldMs, newMs };

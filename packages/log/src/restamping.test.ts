@@ -22,7 +22,10 @@ async function batchesOf(log: Log): Promise<Batch[]> {
 
 function correct(log: Log, disk: SimulatedDisk, first: number, last: number, onPrepared = async () => {}) {
   return log.restamp(async (restamping) => {
-    await restamping.prepare([{ incarnation: log.own.incarnation!, first, last, byMs: BY_MS }], async () => {});
+    await restamping.prepare(
+      [{ incarnation: log.own.incarnation!, first, last, byMs: BY_MS, firstMs: UNSET_MS }],
+      async () => {},
+    );
     await onPrepared();
     await restamping.replace(disk);
   });
