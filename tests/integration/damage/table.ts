@@ -59,6 +59,7 @@ export const TABLE: Record<string, readonly Row[] | string> = {
   stamps: [planted("office/topics/shop/notes/stamps", "notes")],
   "file-ages": [planted("office/topics/shop/notes/ages", "notes")],
   "batch-widths": [row("truck/batch-widths", "readings")],
+  "last-time": [row("truck/last-time", "readings")],
   "mesh-time": [row("truck/time", "readings")],
   "retention-clock": [planted("office/clock", "notes")],
   "writer-passes": [row("office/topics/shop/.passes", "sales")],

@@ -13,6 +13,7 @@ import { KeeperClocks } from "./keeper-clocks.js";
 import { CLOSE_MS, isPlausible } from "./mesh-clock.js";
 import { RetentionClock } from "./retention-clock.js";
 import { SiteClocks } from "./site-clocks.js";
+import { StaleStart } from "./stale-start.js";
 import { restoreTime, storeTime, type TimeFacts } from "./time-file.js";
 
 const MAX_KEEPERS = 3;
@@ -38,6 +39,7 @@ function keepsForOthers({ record: { keeps = [] } }: DirectoryEntry): boolean {
 
 export class Clocks {
   readonly retention: RetentionClock;
+  readonly staleStart: StaleStart;
   readonly #host: EventsHost;
   readonly #mayKeepRoster: (node: DirectoryEntry) => boolean;
   readonly #sites: SiteClocks;
@@ -57,6 +59,7 @@ export class Clocks {
     this.#host = host;
     this.#mayKeepRoster = mayKeepRoster;
     this.#facts = stored ?? { provenAtMs: undefined, isFollowing: false, knowsRoster: false };
+    this.staleStart = new StaleStart(host.diskAt(""), host.time);
     this.#sites = new SiteClocks(host, () => this.#facts.isFollowing);
     this.#keepers = new KeeperClocks(
       host,
@@ -156,9 +159,12 @@ export class Clocks {
     }
     if (from.guest !== undefined || !this.#isKeeper)
       throw new MeshError("MESH_E_REFUSED", "this node is not one of your keepers");
-    const answer = this.#sites.answer(from.id, decodeQuestion(body));
+    const question = decodeQuestion(body);
+    const answer = this.#sites.answer(from.id, question);
     if (this.#sites.areFew) this.#review();
-    return encode({ ...answer, trustedMs: this.retention.vouchedMs });
+    // A site with a confirmed time defends that time by itself, and reports the difference.
+    const isValid = answer.isValid && (question.isConfirmed || !this.staleStart.yieldsTo(question.machineMs));
+    return encode({ ...answer, isValid, trustedMs: this.retention.vouchedMs });
   }
 
   #review(hasTraffic = false): void {
@@ -168,6 +174,7 @@ export class Clocks {
     this.#sites.count();
     this.#judge();
     this.#store();
+    this.staleStart.note(this.#facts.provenAtMs !== undefined, hasTraffic);
     if (time.isConfirmed || !this.#keepers.isComparing) this.#endWaiting();
     if (!this.#keepers.isComparing && time.sinceBootMs() - this.#jumpedAtMs >= AFTER_JUMP_MS) this.#report();
   }
@@ -192,14 +199,15 @@ export class Clocks {
     if (next?.isProven) facts.provenAtMs = this.#isKeeperOfTime ? nowMs : this.#keepers.answeredAtMs;
     else if (next === undefined || !agrees(next.correctionMs - correctionMs)) facts.provenAtMs = undefined;
     facts.isFollowing = Boolean(next?.correctionMs);
-    time.set(next?.correctionMs);
+    const isUnproven = next !== undefined && facts.provenAtMs === undefined;
+    time.set(next?.correctionMs, isUnproven && this.staleStart.doubts(next.correctionMs));
   }
 
   #store(): void {
     const { time, diskAt } = this.#host;
     const { provenAtMs = Number.NaN, isFollowing, knowsRoster } = this.#facts;
     const day = Math.floor(provenAtMs / DAY_MS);
-    const state = `${[time.isConfirmed, time.correctionMs, this.#jumpedAtMs, day, isFollowing, knowsRoster]}`;
+    const state = `${[time.isFinal, time.correctionMs, this.#jumpedAtMs, day, isFollowing, knowsRoster]}`;
     const hasCompared = this.#sites.size + this.#keepers.offers.length > 0;
     if (state === this.#stored || !(hasCompared || time.correctionMs !== 0)) return;
     this.#stored = state;

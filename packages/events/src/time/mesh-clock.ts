@@ -17,6 +17,9 @@ const EARLIEST_MS = 1e12;
 
 export const isPlausible = (timeMs: number): boolean => timeMs >= EARLIEST_MS;
 
+/** Returns the time of the boot by the machine's clock. */
+export const machineBaseOf = (time: MeshClock): number => Math.round(time.machineMs() - time.sinceBootMs());
+
 export interface MachineClocks {
   /** Returns the Unix time that the machine shows. */
   readonly wallMs: () => number;
@@ -36,6 +39,7 @@ export class MeshClock {
   readonly #listeners = new Set<(stepMs: number) => void>();
   #correctionMs = 0;
   #isConfirmed = false;
+  #isProvisional = false;
   /** The last readings of the machine's clock and of the monotonic clock. */
   #machineMs: number;
   #readAtMs: number;
@@ -97,17 +101,28 @@ export class MeshClock {
     return this.#isConfirmed;
   }
 
+  /** Whether only this keeper itself confirms the time, although it may have started with an old time. */
+  get isProvisional(): boolean {
+    return this.#isProvisional;
+  }
+
+  /** Whether events get times that are never corrected. */
+  get isFinal(): boolean {
+    return this.#isConfirmed && !this.#isProvisional;
+  }
+
   /** Confirms the machine's time plus `correctionMs`. With undefined, the node returns to rule 1. */
-  set(correctionMs: number | undefined): void {
+  set(correctionMs: number | undefined, isProvisional = false): void {
     const stepMs = Math.round(correctionMs ?? 0) - this.#correctionMs;
-    const wasConfirmed = this.#isConfirmed;
+    const [wasConfirmed, wasFinal] = [this.#isConfirmed, this.isFinal];
     this.#correctionMs += stepMs;
     this.#isConfirmed = correctionMs !== undefined;
-    if (stepMs !== 0 || wasConfirmed !== this.#isConfirmed) this.#notify(stepMs);
+    this.#isProvisional = isProvisional;
+    if (stepMs !== 0 || wasConfirmed !== this.#isConfirmed || wasFinal !== this.isFinal) this.#notify(stepMs);
   }
 
   /**
-   * Calls the listener after the mesh's time has made a step or `isConfirmed` has changed. The call can come from within
+   * Calls the listener after the mesh's time has made a step or its standing has changed. The call can come from within
    * any reading of this clock. Returns a function that removes the listener.
    */
   onChange(listener: (stepMs: number) => void): () => void {

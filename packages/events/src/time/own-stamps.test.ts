@@ -215,3 +215,76 @@ for (const [clock, errorMs] of Object.entries(ERRORS))
           for (const table of [central, local]) expect([table.get("tea"), table.get("milk")]).toEqual(["late", "late"]);
         });
       }));
+
+test("a backup with corrected files and the earlier record of their times is not corrected again", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { machine, sell, connect } = shop(mesh, -HOUR);
+    await sell();
+    const folder = () => machine.node!.host.diskAt(folderOfTopic("sales"));
+    const earlier = folder().readTextSync("stamps")!;
+    await connect();
+    folder().replaceTextSync("stamps", earlier);
+    machine.node!.crash();
+    mesh.start("till");
+    expect(await connect()).toMatchObject({ sales: 3, right: 3 });
+  }));
+
+test.each([
+  ["shows a time before its last contact", [0], -12 * HOUR, 3],
+  ["has booted shortly before its last contact", [0], -12.5 * MINUTE, 3],
+  ["has booted with an old time before", [-HOUR, 0], -5 * MINUTE, 3],
+  ["is healthy", [0, 0], 0, 0],
+  ["has got a new battery", [-HOUR, ...Array(10).fill(0)], 0, 0],
+])("a boot without contact, and then a right boot, of a box that %s", (_, earlier, errorMs, undated) =>
+  VirtualMesh.test(async (mesh) => {
+    const { machine, boot, sell, connect } = shop(mesh, 0);
+    for (const ms of earlier) {
+      boot(ms);
+      await mesh.sleep(2 * MINUTE);
+      mesh.heal();
+      await mesh.sleep(2 * MINUTE);
+    }
+    machine.node!.crash({ losesPower: true });
+    mesh.split("till");
+    await mesh.sleep(10 * MINUTE);
+    boot(errorMs);
+    await sell();
+    boot(0);
+    expect(await connect()).toEqual({ sales: 3, right: 3 - undated, undated });
+  }),
+);
+
+async function bootOffice(mesh: VirtualMesh, errorMs: number): Promise<VirtualNode> {
+  await mesh.sleep(2 * MINUTE);
+  mesh.boot("office");
+  mesh.machine("office").clockErrorMs = errorMs;
+  return mesh.start("office");
+}
+
+test.each([
+  ["stale, and is set", -12 * HOUR, 0, { hours: 0, undated: 0 }],
+  ["stale, and boots again", -12 * HOUR, undefined, { hours: 12, undated: 1 }],
+  ["stale, and jumps far ahead", -12 * HOUR, YEAR, { hours: 12, undated: 1 }],
+  ["right, and jumps ahead", 0, 12 * HOUR, { hours: 0, undated: 0 }],
+])("the own sale of a keeper that boots %s", (_, errorMs, laterMs, expected) =>
+  VirtualMesh.test(async (mesh) => {
+    mesh.start("office", { keep: ["*"] });
+    let office = await bootOffice(mesh, errorMs);
+    await office.append("sales", mesh.trueMs());
+    if (laterMs === undefined) office = await bootOffice(mesh, 0);
+    else mesh.machine("office").clockErrorMs = laterMs;
+    await mesh.sleep(MINUTE);
+    const { undated = [] } = await office.events.sites.completeness("sales", { until: mesh.trueMs() - 1_000 });
+    const hours = Math.round(Math.abs((await errorsAt(office))[0]!) / HOUR);
+    expect({ hours, undated: undated[0]?.events ?? 0 }).toEqual(expected);
+  }),
+);
+
+test("a keeper whose clock has gone back does not move the right times of its first site", () =>
+  VirtualMesh.test(async (mesh) => {
+    await shop(mesh, 0).sell();
+    const office = await bootOffice(mesh, -12 * HOUR);
+    mesh.heal();
+    await mesh.sleep(2 * MINUTE);
+    expect((await errorsAt(office)).map((ms) => Math.abs(ms) < 10_000)).toEqual([true, true, true]);
+  }));

@@ -2,8 +2,8 @@
  * Gives this node's events of one topic their time, and corrects that time if the clock turns out to have been wrong
  * (docs/internals/time.md).
  *
- * 1. Until the time is confirmed, each event belongs to a stored run (`stamp-runs.ts`).
- * 2. When the time is confirmed, each run is found right, is corrected, or counts as undated.
+ * 1. Until the time is final, each event belongs to a stored run (`stamp-runs.ts`).
+ * 2. When the time is final, each run is found right, is corrected, or counts as undated.
  * 3. An event that another node may have is never changed. Senders therefore wait for the comparison and for rule 2.
  * 4. A correction that fails holds nothing back. Its events count as undated.
  *
@@ -11,7 +11,8 @@
  */
 import { attempt } from "@meshwork/base";
 import { type Folder, Incarnations, type Log, Position, positionToText, type TimeShift } from "@meshwork/log";
-import { CLOSE_MS, isPlausible, JUMP_MS, type MeshClock } from "./mesh-clock.js";
+import { CLOSE_MS, isPlausible, JUMP_MS, type MeshClock, machineBaseOf } from "./mesh-clock.js";
+import type { StaleStart } from "./stale-start.js";
 import { errorOf, resumed, type StampRun, WRONG_MS } from "./stamp-runs.js";
 import { StampsFile, type StoredStamps } from "./stamps-file.js";
 
@@ -30,8 +31,7 @@ type Range = Pick<StampRun, "incarnation" | "first" | "last">;
 
 export interface StampsOptions {
   readonly time: MeshClock;
-  /** The base of the machine's clock when the node started. */
-  readonly startBaseMs: number;
+  readonly start: StaleStart;
   readonly log: Log;
   readonly writer: string;
   readonly folder: Folder;
@@ -42,26 +42,24 @@ export interface StampsOptions {
   readonly onCorrected: () => void;
 }
 
-export const machineBaseOf = (time: MeshClock): number => Math.round(time.machineMs() - time.sinceBootMs());
-
 export class OwnStamps {
   readonly close: () => void;
   readonly #options: StampsOptions;
   readonly #file: StampsFile;
   readonly #stored: StoredStamps;
-  /** Follows `MeshClock.isConfirmed` only after the queued events, whose labels were made with the earlier time. */
-  #isConfirmed: boolean;
+  /** Follows `MeshClock.isFinal` only after the queued events, whose labels were made with the earlier time. */
+  #isFinal: boolean;
   #senders = 0;
   #begunRuns = 0;
   #settling: Promise<void> | undefined;
 
   constructor(options: StampsOptions) {
-    const { time, startBaseMs } = options;
+    const { time, start } = options;
     this.#options = options;
     this.#file = new StampsFile(options.folder);
     this.#stored = this.#file.content;
-    this.#stored.runs = this.#stored.runs.map((run) => resumed(run, time.bootId, startBaseMs));
-    this.#isConfirmed = time.isConfirmed;
+    this.#stored.runs = this.#stored.runs.map((run) => resumed(run, time.bootId, start.baseMs));
+    this.#isFinal = time.isFinal;
     if (this.#stored.replacing !== undefined) this.#enqueue(() => this.#correct([]));
     else if (this.#stored.attempts > 0) this.#enqueue(() => this.#discardCopies());
     this.#onTimeChanged();
@@ -83,16 +81,21 @@ export class OwnStamps {
 
   /** A position that lists the events whose times are not to be trusted. Undefined if there are none. */
   get undated(): string | undefined {
-    return (
-      this.#undatedWith(this.#eventsOf(this.#stored.runs.filter((run) => run.isSent && isUnset(run)))) || undefined
-    );
+    const { time } = this.#options;
+    // A provisional time may last for the whole boot, so the count does not wait for its end.
+    const isWrong = (run: StampRun) =>
+      time.isProvisional && (run.bootId === undefined || isUnset(run))
+        ? errorOf(run, time.wallMs(), false) !== 0
+        : run.isSent && isUnset(run);
+    return this.#undatedWith(this.#eventsOf(this.#stored.runs.filter(isWrong))) || undefined;
   }
 
   /** Returns the time for the events from the number `first` on. */
   stamp(incarnation: string, first: number): number {
-    const { time } = this.#options;
-    if (this.#isConfirmed) return time.wallMs();
-    const firstMs = time.machineMs();
+    const { time, start } = this.#options;
+    if (this.#isFinal) return time.wallMs();
+    const { isProvisional, bootId } = time;
+    const firstMs = isProvisional ? time.wallMs() : time.machineMs();
     const baseMs = Math.round(firstMs - time.sinceBootMs());
     const [known, isSent] = [this.#stored.runs.at(-1), this.#senders > 0];
     const isOpen = known?.incarnation === incarnation && known.first <= first && known.last === OPEN;
@@ -103,7 +106,8 @@ export class OwnStamps {
     const runs = this.#stored.runs.filter((run) => run.incarnation !== incarnation || run.first < first);
     for (const run of runs) run.last = Math.min(run.last, first - 1);
     const jumpedBaseMs = this.#jumpedBaseMs;
-    runs.push({ incarnation, first, last: OPEN, firstMs, baseMs, bootId: time.bootId, jumpedBaseMs, isSent });
+    const doubts = start.isDoubted && { isDoubted: true, behindMs: start.behindMs, isProvisional };
+    runs.push({ incarnation, first, last: OPEN, firstMs, baseMs, bootId, jumpedBaseMs, isSent, ...doubts });
     this.#giveUp(this.#eventsOf(runs.slice(0, -MAX_RUNS).filter(isUnset)));
     this.#stored.runs = runs.slice(-MAX_RUNS);
     this.#file.storeInBackground();
@@ -112,12 +116,12 @@ export class OwnStamps {
 
   get #jumpedBaseMs(): number | undefined {
     const baseMs = machineBaseOf(this.#options.time);
-    return Math.abs(baseMs - this.#options.startBaseMs) < JUMP_MS ? undefined : baseMs;
+    return Math.abs(baseMs - this.#options.start.baseMs) < JUMP_MS ? undefined : baseMs;
   }
 
   /** Returns a promise while the times of stored events may be about to change. It never rejects. */
   settled(keeper?: string): Promise<void> | undefined {
-    const comparing = this.#isConfirmed ? undefined : this.#options.comparing(keeper);
+    const comparing = this.#isFinal ? undefined : this.#options.comparing(keeper);
     return comparing?.then(() => this.#settling) ?? this.#settling;
   }
 
@@ -132,13 +136,13 @@ export class OwnStamps {
 
   #onTimeChanged(): void {
     const { time } = this.#options;
-    if (time.isConfirmed) {
+    if (time.isFinal) {
       // Fast path: the clock was right, and has stamped nothing.
-      if (this.size === 0 && (this.#isConfirmed || time.correctionMs === 0)) this.#isConfirmed = true;
+      if (this.size === 0 && (this.#isFinal || time.correctionMs === 0)) this.#isFinal = true;
       else this.#enqueue(() => this.#settle());
       return;
     }
-    this.#isConfirmed = false;
+    this.#isFinal = false;
     const ofThisBoot = this.#stored.runs.filter(({ bootId }) => bootId !== undefined);
     for (const run of ofThisBoot)
       run.jumpedBaseMs = run.jumpedBaseMs === undefined ? this.#jumpedBaseMs : machineBaseOf(time);
@@ -153,16 +157,16 @@ export class OwnStamps {
   }
 
   async #settle(): Promise<void> {
-    const { time, log, startBaseMs } = this.#options;
+    const { time, log, start } = this.#options;
     const endRuns = () => {
-      this.#isConfirmed = time.isConfirmed;
+      this.#isFinal = time.isFinal;
       for (const run of this.#stored.runs) run.last = this.#lastOf(run);
     };
     // A failed write has failed its appends, and ends the runs all the same.
     await log.flush(endRuns).catch(() => {});
-    if (!this.#isConfirmed || this.size === 0 || log.isClosed) return;
+    if (!this.#isFinal || this.size === 0 || log.isClosed) return;
     const trueBaseMs = machineBaseOf(time) + time.correctionMs;
-    const hasStartedWrong = Math.abs(trueBaseMs - startBaseMs) > WRONG_MS;
+    const hasStartedWrong = Math.abs(trueBaseMs - start.baseMs) > WRONG_MS;
     const shifts: (TimeShift & { readonly run: StampRun })[] = [];
     for (const run of this.#stored.runs.filter(({ first, last }) => first <= last)) {
       if (run.bootId !== undefined) run.trueBaseMs ??= trueBaseMs;

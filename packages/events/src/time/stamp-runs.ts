@@ -3,6 +3,8 @@ import { isPlausible, JUMP_MS } from "./mesh-clock.js";
 
 /** An event that cannot be corrected is reported only if its time may be wrong by more than this. */
 export const WRONG_MS = 60_000;
+/** A keeper's clock that jumps further has probably gone wrong, because few keepers are off for this long. */
+const MAX_OFF_MS = 31 * 86_400_000;
 
 /**
  * A run consists of consecutive events that an unconfirmed clock has stamped without a jump. A clock's "base" is its
@@ -23,15 +25,26 @@ export interface StampRun {
   trueBaseMs?: number;
   /** Whether another node may have some of the events. */
   isSent?: boolean;
+  /** Whether the time was that of a doubted start (`stale-start.ts`). */
+  readonly isDoubted?: boolean;
+  /** Like `StaleStart.behindMs`. */
+  readonly behindMs?: number | undefined;
+  /** Like `MeshClock.isProvisional`. */
+  readonly isProvisional?: boolean;
 }
 
 /** Returns how far the run's events lie before their true time, or undefined if they may be wrong by an unknown amount. */
 export function errorOf(run: StampRun, nowMs: number, hasStartedWrong: boolean): number | undefined {
-  const { firstMs, baseMs, jumpedBaseMs, trueBaseMs } = run;
-  if (trueBaseMs !== undefined) return trueBaseMs - baseMs;
+  const { firstMs, baseMs, jumpedBaseMs, trueBaseMs, behindMs, isProvisional } = run;
+  if (trueBaseMs !== undefined) {
+    const byMs = trueBaseMs - baseMs;
+    return isProvisional && (byMs < -WRONG_MS || byMs > MAX_OFF_MS) ? undefined : byMs;
+  }
   const isPossible = (timeMs: number) => isPlausible(timeMs) && timeMs <= nowMs + WRONG_MS;
-  // A machine that has started with a wrong clock this time has probably done so before.
-  if (jumpedBaseMs === undefined) return isPossible(firstMs) && !hasStartedWrong ? 0 : undefined;
+  const wasBehind = behindMs !== undefined && isPossible(behindMs);
+  // A machine that starts with a wrong clock does so again. Yet a keeper without sites may have had its time server.
+  const isLikeOthers = !isProvisional && (hasStartedWrong || (run.isDoubted && behindMs === undefined));
+  if (jumpedBaseMs === undefined) return isPossible(firstMs) && !wasBehind && !isLikeOthers ? 0 : undefined;
   const jumpMs = jumpedBaseMs - baseMs;
   if (!isPossible(firstMs + jumpMs)) return isPossible(firstMs) ? 0 : undefined;
   if (!isPossible(firstMs)) return jumpMs;

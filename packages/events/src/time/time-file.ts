@@ -1,7 +1,7 @@
 /** The file `time` carries a confirmed time over a restart of the process, and tells it to commands on the machine. */
 import { type Folder, SmallFile } from "@meshwork/log";
 import { numbersIn, readCache, writeCache } from "./cache-file.js";
-import { JUMP_MS, type MeshClock } from "./mesh-clock.js";
+import { JUMP_MS, type MeshClock, machineBaseOf } from "./mesh-clock.js";
 
 export interface TimeFacts {
   /** The time since the boot at which two machines last showed this node's time. */
@@ -14,11 +14,9 @@ export interface TimeFacts {
 
 const fileIn = (dataDir: Folder): SmallFile => new SmallFile(dataDir, "mesh-time", "time");
 
-const bootedAtMs = (time: MeshClock): number => Math.round(time.machineMs() - time.sinceBootMs());
-
 /** Whether the machine's clock has kept its distance from the uptime since the file was written. */
 const isUnmoved = (stored: object, time: MeshClock): boolean =>
-  Math.abs((numbersIn(stored).bootMs ?? Number.NaN) - bootedAtMs(time)) < JUMP_MS;
+  Math.abs((numbersIn(stored).bootMs ?? Number.NaN) - machineBaseOf(time)) < JUMP_MS;
 
 /** Returns the correction of the node that runs in this directory, for another process on the same machine. */
 export function peekCorrection(dataDir: Folder, time: MeshClock): number {
@@ -47,6 +45,6 @@ export function restoreTime(dataDir: Folder, time: MeshClock): TimeFacts | undef
 }
 
 export function storeTime(dataDir: Folder, time: MeshClock, facts: TimeFacts): void {
-  const correctionMs = time.isConfirmed ? time.correctionMs : undefined;
-  writeCache(fileIn(dataDir), { ...facts, correctionMs, bootId: time.bootId, bootMs: bootedAtMs(time) });
+  const correctionMs = time.isFinal ? time.correctionMs : undefined;
+  writeCache(fileIn(dataDir), { ...facts, correctionMs, bootId: time.bootId, bootMs: machineBaseOf(time) });
 }

@@ -15,7 +15,6 @@ import type { KeepLimits } from "../api/types.js";
 import { hasArchived } from "../archive/state-file.js";
 import type { EventsHost } from "../host.js";
 import { Clocks } from "../time/clocks.js";
-import { machineBaseOf } from "../time/own-stamps.js";
 import type { RetentionClock } from "../time/retention-clock.js";
 import { meshOf, nameOf, realmOf } from "../topic-keys.js";
 import { LinkedTopics } from "./access/linked-topics.js";
@@ -208,7 +207,7 @@ export class Topics {
       hasManyTopics: () => replicas.size > FEW_TOPICS,
       onShort: (space) => void reserve.makeRoom(space),
       receiverOf: (key, keeper) => receivers.forKeeper(key, keeper),
-      startBaseMs: machineBaseOf(host.time),
+      start: this.clocks.staleStart,
       comparing: (keeper) => this.clocks.comparedWith(keeper),
       onCorrected: (key) => replicas.timesCorrected(key),
       onOwnEventsRestored: (key) => replicas.ownEventsRestored(key),

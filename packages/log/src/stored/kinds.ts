@@ -100,6 +100,7 @@ const ROWS = {
   "kafka-names": { place: "data", path: "kafka/names.json", recovery: "cache" },
   "batch-widths": { place: "data", path: "batch-widths", recovery: "cache", skipsSync: true },
   "mesh-time": { place: "data", path: "time", recovery: "cache", skipsSync: true },
+  "last-time": { place: "data", path: "last-time", recovery: "cache", skipsSync: true },
   "retention-clock": { place: "data", path: "clock", recovery: "cache" },
   "writer-passes": { place: "data", path: "topics/**/.passes", recovery: "only-here" },
   "realm-owner": {

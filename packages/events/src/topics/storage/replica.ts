@@ -47,7 +47,7 @@ import { TopicGuard } from "./topic-guard.js";
 import { TopicSpace } from "./topic-space.js";
 
 /** All replicas of a node share this context. */
-export interface ReplicaContext extends Pick<StampsOptions, "startBaseMs" | "comparing"> {
+export interface ReplicaContext extends Pick<StampsOptions, "start" | "comparing"> {
   readonly host: EventsHost;
   readonly kept: KeptSet;
   readonly realms: TopicRealms;
@@ -352,7 +352,7 @@ export class Replica {
 
   #createStamps(): OwnStamps | undefined {
     const { key, log } = this;
-    const { host, folders, startBaseMs, comparing, onCorrected } = this.#context;
+    const { host, folders, start, comparing, onCorrected } = this.#context;
     if (["progress", "roster"].includes(classifyName(key).kind)) return undefined;
     const stamps = new OwnStamps({
       time: host.time,
@@ -360,7 +360,7 @@ export class Replica {
       folder: folders.of(key),
       checkRoom: (bytes) => checkFloor(diskOf(host, key), bytes),
       onCorrected: () => onCorrected(key),
-      ...{ log, startBaseMs, comparing },
+      ...{ log, start, comparing },
     });
     // An archive may upload events at any time.
     if (this.limits?.archive) stamps.beginSending();
