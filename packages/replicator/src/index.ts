@@ -17,6 +17,7 @@ export { refusalIn } from "./refusals.js";
 export type { Receiver } from "./replication.js";
 export * from "./replicator.js";
 export { bytesToSend } from "./resumption.js";
+export type { ReaderHooks } from "./send-read.js";
 export * from "./topic-core.js";
 export * from "./topic-reader.js";
 export * from "./topic-server.js";

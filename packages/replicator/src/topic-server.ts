@@ -10,15 +10,12 @@ import { isThenable, MeshError, type Share } from "@meshwork/base";
 import {
   type Batch,
   type Beginning,
-  encodePosition,
   Incarnations,
-  joined,
   joinLosses,
   MAX_WRITERS,
   memoryOf,
   type Position,
   QUESTION,
-  type Span,
   writerOf,
 } from "@meshwork/log";
 import {
@@ -33,28 +30,21 @@ import {
   adoptIncarnationsOf,
   type Channel,
   encodeHas,
-  encodeSkipped,
   encodeWithLineages,
   sendSeen,
 } from "./channel.js";
-import { clarifyRead } from "./clarify.js";
 import { digestOfLog } from "./digest.js";
-import { FrameWriter } from "./frame-writer.js";
 import { DICTIONARY_BYTES } from "./frames.js";
 import { GrowthBudget } from "./growth-budget.js";
-import { KeySelection } from "./key-selection.js";
 import { LeafPulls } from "./leaf-pulls.js";
-import { encodeLimits } from "./limits.js";
 import { PushIntake } from "./push-intake.js";
 import type { Receiver } from "./replication.js";
 import type { Replicator } from "./replicator.js";
-import { bytesToSend, type Reception } from "./resumption.js";
+import type { Reception } from "./resumption.js";
+import { type ReaderHooks, sendRead } from "./send-read.js";
 
 /** While this keeper has no live reader, it allows writers to buffer their events for this long. */
 const MAY_WAIT_MS = 250;
-/** A live reader reports at this interval how many events its program has consumed, if that number has changed. */
-const TAKEN_EVERY_MS = 2_000;
-const LEAF_TAKEN_EVERY_MS = 60_000;
 /** A leaf pays for its data, so one answer tells it of only this many keys in the future, which take 1 kB. */
 const LEAF_FUTURE_KEYS = 100;
 /**
@@ -68,30 +58,6 @@ export const OWN_PLACES = 1_000;
  * once.
  */
 const READER_LEFT = new MeshError("MESH_E_CANCELLED", "the reader has left");
-
-/**
- * A keeper reports its losses in its first answer. If they change later, it ends the stream with this error, and the
- * reader asks again. Readers and keepers of earlier versions do the same after any error.
- */
-const ASK_AGAIN = new MeshError("MESH_E_EVENTS_LOST", "the keeper's losses have changed during the read");
-
-/** These hooks report what a reader is sent, so that its progress can be shown. */
-export interface ReaderHooks {
-  /**
-   * Called with the reader's position when the read starts. Each event that is sent to the reader is then added to this
-   * same object.
-   */
-  readonly onStart?: (position: Position) => void;
-  readonly onFile?: (name: string) => void;
-  readonly onSent?: (batches: readonly Batch[]) => void;
-  /** Called instead of the other hooks if the reader is a keeper that copies the topic. */
-  readonly onPulled?: (batches: readonly Batch[]) => void;
-  /**
-   * Called with the number of sent events that the reader's program has consumed. Readers that run an earlier version
-   * of meshwork do not report this number.
-   */
-  readonly onTaken?: (events: number) => void;
-}
 
 export interface TopicServerOptions {
   /**
@@ -396,7 +362,7 @@ export class TopicServer {
     share: Share | undefined,
     isFramed: boolean,
   ): Promise<void> {
-    const { after, live, isKeeper, looks, key, unchecked: isUnchecked, last, sinceMs, askedMsAgo } = request;
+    const { after, live, isKeeper, key, last, sinceMs, askedMsAgo } = request;
     const beginning = { last, sinceMs, askedMsAgo, key, signal, share };
     const { log } = this.#replicator.options;
     share?.checkOpen();
@@ -408,82 +374,7 @@ export class TopicServer {
     if (!live && !isKeeper && this.#options.archiveError?.()) await this.checkArchive(beginning, position);
     share?.hold("overhead", memoryOf(position) + (isFramed ? DICTIONARY_BYTES : 0));
     const dropped = !live && (last === 0 || !isKeeper) ? this.countDropped(position) : undefined;
-    const isPartial = beginning.last !== undefined || beginning.sinceMs !== undefined;
-    const { losses } = this.#replicator;
-    // A read of no events only asks what this keeper has.
-    const isQuery = last === 0 && !live;
-    const repair = isKeeper || last === 0 ? undefined : losses.whileRepaired(position, beginning);
-    if (repair !== undefined) await repair;
-    const skipped = isPartial ? await losses.leftOut(position, beginning) : undefined;
-    if (skipped !== undefined) position.merge(skipped);
-    await share?.turn();
-    const has = isKeeper ? encodeHas(log, undefined, position) : { position: encodePosition(log.seen) };
-    const [wanted, lossCount] = [live || isQuery ? undefined : log.held.copy(), log.lossCount];
-    if (live && !isKeeper) this.#watchLosses(channel, position, beginning);
-    await sendSeen(channel, {
-      ...has,
-      ...(!isQuery && losses.answerFor(position, beginning, isKeeper)),
-      ...(isFramed && { isFramed }),
-      ...(isKeeper && encodeLimits(this.#replicator.options.limits?.())),
-      ...(dropped !== undefined && { dropped }),
-      ...(skipped !== undefined && { skipped: encodeSkipped(skipped, log.seen) }),
-      ...reportsWantedOf(request),
-    });
-    const { onStart, onFile = () => {}, onSent } = isKeeper ? { onSent: hooks.onPulled } : looks ? {} : hooks;
-    onStart?.(position);
-    const { deflater } = this.#replicator.options.network;
-    const writer = isFramed ? new FrameWriter(channel, this.#replicator.frameCounts, deflater) : channel;
-    const bytesOf = bytesToSend(request.partial);
-    const send = async (parts: readonly Uint8Array[]) => {
-      const isFull = writer.write(joined(parts));
-      if (isFull !== undefined) await isFull;
-    };
-    const selection =
-      key === undefined
-        ? undefined
-        : new KeySelection({
-            key,
-            position,
-            takesExcerpts: request.takesExcerpts === true,
-            isSigned: log.isSigned,
-            bytesOf,
-          });
-    const onSkipped = (events: readonly Span[], bytes: number) => selection?.leaveOut(events, bytes);
-    // A reader can tell the keeper to skip checking the batches' hashes. With a key filter, the keeper checks them
-    // anyway, because it has to parse the batches itself.
-    const unchecked = isUnchecked === true && key === undefined;
-    const askFor = (writer: string) => clarifyRead(this.#replicator, position, writer, signal);
-    const options = { live, signal, clarify: askFor, onFile, share, key, onSkipped, unchecked, beginning };
-    // A read normally includes archived events, but a request with `isKeeper` does not. Keepers set that flag when they
-    // pull. Writers also set it, when they start a read only to learn which events this keeper has. Without the flag,
-    // each such read would make this keeper download an archive object.
-    for await (const found of isKeeper ? log.read(position, options) : log.readHistory(position, options)) {
-      for (const { parts, sent } of selection?.stepsOf(found) ?? [{ parts: found.map(bytesOf), sent: found }]) {
-        if (parts.length > 0) await send(parts);
-        if (sent.length > 0) onSent?.(sent);
-      }
-    }
-    const notice = selection?.takeNotice();
-    if (notice !== undefined) await send([notice]);
-    if (wanted !== undefined && !signal.aborted && (await losses.haveStruck(position, wanted, lossCount)))
-      return channel.reset(ASK_AGAIN);
-    // Fail a leaf's read if this keeper, while pulling, has skipped events that could not be proven authentic. The leaf
-    // asks no other keeper, so it would not notice that events are missing.
-    if (request.isLeaf && !live && last !== 0) this.#replicator.unpulled.checkProven(position);
-  }
-
-  /** Makes a live reader ask again when the losses that concern it differ from those in this keeper's first answer. */
-  #watchLosses(channel: Channel, position: Position, wanted: Beginning & { readonly signal: AbortSignal }): void {
-    const { losses, options } = this.#replicator;
-    const lacking = () => joinLosses(losses.concerning(position, wanted)).events;
-    const told = lacking();
-    const stop = losses.watch(() => {
-      // The reader itself notices the events that have come back.
-      const [before, now] = [told.without(options.log.held), lacking()];
-      if (!(before.contains(now) && now.contains(before))) channel.reset(ASK_AGAIN);
-    });
-    if (wanted.signal.aborted) stop();
-    else wanted.signal.addEventListener("abort", stop);
+    await sendRead(this.#replicator, { channel, request, position, beginning, dropped, hooks, isFramed });
   }
 
   /**
@@ -506,13 +397,4 @@ export class TopicServer {
     const [writer = ""] = log.admit(decodeTopicStarts(body).position).writers;
     return encodeWithLineages(log.seen.onlyWriter(writer));
   }
-}
-
-/**
- * Returns how often a reader should report its progress. A leaf reports rarely. A leaf does not report at all if it
- * reads with the option `looks`, which tells keepers not to record the read's progress.
- */
-function reportsWantedOf({ live, isKeeper, isLeaf, looks }: TopicRead): { takenEveryMs?: number } {
-  if (!live || isKeeper || (isLeaf && looks)) return {};
-  return { takenEveryMs: isLeaf ? LEAF_TAKEN_EVERY_MS : TAKEN_EVERY_MS };
 }

@@ -44,7 +44,8 @@ import { diskOf, lacksInodes, reserveOf, TenantShare } from "./storage/disk-spac
 import { handOver, reportUnconfirmed } from "./storage/hand-over.js";
 import { LocalTopics } from "./storage/local-topics.js";
 import { Removals } from "./storage/removals.js";
-import { Replica, type ReplicaContext } from "./storage/replica.js";
+import { Replica } from "./storage/replica.js";
+import type { ReplicaContext } from "./storage/replica-context.js";
 import { Replicas } from "./storage/replicas.js";
 import { TopicFolders } from "./storage/topic-folders.js";
 import { ALL_TOPICS, UnopenedTopics } from "./storage/unopened-topics.js";

@@ -4,91 +4,32 @@
  * `Replicas` owns each replica, and ends it with `close`.
  */
 
-import { join } from "node:path";
 import type { MeshError } from "@meshwork/base";
-import { type Batch, INCARNATION_BYTES, type IndexCache, type Log, Position, writerOf } from "@meshwork/log";
-import { classifyName, type KeeperTrouble, parseTopicKey } from "@meshwork/protocol";
-import {
-  type Keeper,
-  type PartialBatches,
-  type Receiver,
-  Replicator,
-  TopicReader,
-  TopicServer,
-} from "@meshwork/replicator";
+import { type Log, type Position, writerOf } from "@meshwork/log";
+import { classifyName, type KeeperTrouble } from "@meshwork/protocol";
+import { type Keeper, Replicator, type TopicReader, TopicServer } from "@meshwork/replicator";
 import type { KeepLimits } from "../../api/types.js";
 import type { Archive } from "../../archive/archive.js";
-import type { EventsHost, KeeperRef } from "../../host.js";
-import { whileRepeated } from "../../notices.js";
-import { OwnStamps, type StampsOptions } from "../../time/own-stamps.js";
-import type { RetentionClock } from "../../time/retention-clock.js";
+import type { KeeperRef } from "../../host.js";
+import { OwnStamps } from "../../time/own-stamps.js";
 import { followSteps } from "../../time/waiting-events.js";
 import { meshOf, nameOf, tenantOf } from "../../topic-keys.js";
 import { REFUSED_MS } from "../access/linked-topics.js";
-import type { TopicRealms } from "../access/realms.js";
-import type { TopicRules } from "../access/topic-rules.js";
-import type { WriterPasses } from "../access/writer-passes.js";
-import type { FamilyBytes } from "../companions/family-bytes.js";
 import { TopicActivity } from "../figures/activity.js";
 import { Unconfirmed } from "../figures/unconfirmed.js";
-import type { Keepers } from "../keepers.js";
-import type { KeptSet } from "../kept-set.js";
-import { newEvents, type ReadEvent } from "../reading/read-event.js";
-import { changeTimesOf } from "./change-times.js";
+import type { ReadEvent } from "../reading/read-event.js";
 import type { DeletedRequest } from "./deleted-requests.js";
-import { checkFloor, diskOf, lacksInodes } from "./disk-space.js";
+import { checkFloor, diskOf } from "./disk-space.js";
 import { dropConfirmed } from "./drop-confirmed.js";
-import { fileBytesFor, ownBytesOn } from "./file-sizes.js";
+import { ownBytesOn } from "./file-sizes.js";
 import { openArchive } from "./open-archive.js";
+import type { ReplicaContext } from "./replica-context.js";
+import { type Opened, openReplicaLog } from "./replica-log.js";
+import { createReader } from "./replica-reader.js";
 import { Retention, topicLimitsOf } from "./retention.js";
-import { RuleDays, ruleDaysOf } from "./rule-days.js";
-import type { TopicFolders } from "./topic-folders.js";
-import { TopicGuard } from "./topic-guard.js";
-import { TopicSpace } from "./topic-space.js";
-
-/** All replicas of a node share this context. */
-export interface ReplicaContext extends Pick<StampsOptions, "start" | "comparing"> {
-  readonly host: EventsHost;
-  readonly kept: KeptSet;
-  readonly realms: TopicRealms;
-  readonly rules: TopicRules;
-  readonly family: FamilyBytes;
-  readonly passes: WriterPasses;
-  readonly folders: TopicFolders;
-  readonly keepers: Keepers;
-  readonly retentionClock: RetentionClock;
-  readonly fileBytes: number | undefined;
-  readonly archiveEveryMs: number | undefined;
-  /** Whether this node keeps the topic, and the rules allow that. */
-  readonly isKeeper: (key: string) => boolean;
-  /** Whether this node may write wide batches to the topic now. */
-  readonly mayWiden: (key: string) => boolean;
-  /** Whether this node has compared the log of any topic with the bucket before. */
-  readonly hasSeenBucket: () => boolean;
-  /** Whether the disk held any topic when the node started. */
-  readonly hadTopics: () => boolean;
-  /** Creates a topic's folder, and keeps this node's copy of the topic open until the node closes. */
-  readonly keepOpen: (key: string) => Promise<unknown>;
-  readonly indexCache: IndexCache;
-  readonly futureKeys: { size: number };
-  readonly partialBatches: PartialBatches;
-  readonly hasManyTopics: () => boolean;
-  readonly receiverOf: (key: string, keeper: KeeperRef) => Receiver;
-  /** Called when a topic finds that its disk is low on space. */
-  readonly onShort: (space: TopicSpace) => void;
-  readonly onOwnEventsRestored: (key: string) => void;
-  readonly onCorrected: (key: string) => void;
-  readonly onPush: (key: string, keeper: string, batches: readonly Batch[]) => void;
-}
-
-interface Opened {
-  readonly key: string;
-  readonly log: Log;
-  readonly guard: TopicGuard;
-  readonly space: TopicSpace;
-  readonly damaged: ReadonlyMap<string, Position>;
-  readonly fileBytes: number;
-}
+import { RuleDays } from "./rule-days.js";
+import type { TopicGuard } from "./topic-guard.js";
+import type { TopicSpace } from "./topic-space.js";
 
 /** How long a status query waits for a keeper's confirmation before it reports events as unconfirmed. */
 const CONFIRMATION_MS = 500;
@@ -128,59 +69,8 @@ export class Replica {
   #reportedMissing = 0;
 
   static async open(key: string, context: ReplicaContext): Promise<Replica> {
-    const { host, kept, folders, onShort } = context;
-    host.leaf?.uses(nameOf(key));
     let replica: Replica | undefined;
-    const freedBytes = () => (replica === undefined ? 0 : replica.#freedBytes);
-    const space = new TopicSpace({ folder: diskOf(host, key), clock: host.clock, freedBytes, onShort });
-    await space.measure();
-    const hasFewInodes = space.last !== undefined && lacksInodes(space.last);
-    const { fileBytes = fileBytesFor(ownBytesOn(space.last), kept.limitsOf(key), hasFewInodes) } = context;
-    const { id, sign, verify } = host.self;
-    const wanted = kept.wantedOf(key);
-    const hasDays = ruleDaysOf(host, context.rules, key, true) !== undefined;
-    const syncsEachWrite = folders.of(key).syncDeferred === undefined;
-    const damaged = new Map<string, Position>();
-    const guard = new TopicGuard({
-      ...{ host, key, folder: folders.of(key), clock: context.retentionClock },
-      wantsArchive: kept.limitsOf(key)?.archive === true,
-      archive: () => replica?.archive,
-    });
-    // If the log fails to open, that failure is the problem, and its damage is reported again at the next attempt.
-    const isOpening = whileRepeated(host.clock);
-    const log = await folders.openLog(
-      key,
-      {
-        ...{ id, sign, verify, guard },
-        clock: host.clock,
-        now: host.clock.wallMs,
-        stamp: (incarnation, first) => replica?.stamps?.stamp(incarnation, first) ?? host.clock.wallMs(),
-        randomIncarnation: () => Buffer.from(host.random.bytes(INCARNATION_BYTES)).toString("hex"),
-        keeps: wanted !== undefined && (hasDays || guard.lacksArchive) ? "within limits" : wanted,
-        maxFileBytes: fileBytes,
-        wantsZeros: () => syncsEachWrite && !space.isShort,
-        mayWiden: () => context.mayWiden(key),
-        indexCache: context.indexCache,
-        changeTimes: changeTimesOf(key, context, () => replica?.server.tellFutureKeys()),
-        onDamage: ({ file }, lost) => {
-          const all = damaged.get(file) ?? new Position();
-          all.merge(lost);
-          damaged.set(file, all);
-          const lasts = () => (replica === undefined ? isOpening() : replica.#missesEvents);
-          host.report({ kind: "damaged-file", topic: key, file: join(folders.of(key).path, file) }, lasts);
-          replica?.replicator.lost(lost);
-          replica?.archive?.refresh();
-        },
-        onWritten: (error) => {
-          if (error !== undefined)
-            host.report({ kind: "write-fails", topic: key, error }, () => replica?.isOpen === true && space.isFailing);
-          space.onWritten(error !== undefined);
-        },
-        onCopied: (writer) => host.report({ kind: "copied-machine", topic: key, writer }),
-      },
-      (disk) => space.guard(disk),
-    );
-    replica = new Replica({ key, log, guard, space, damaged, fileBytes }, context);
+    replica = new Replica(await openReplicaLog(key, context, () => replica), context);
     return replica;
   }
 
@@ -296,7 +186,7 @@ export class Replica {
    * The number of bytes that the log has freed by deleting its old events. The log may reuse this space even if its
    * disk is low on space.
    */
-  get #freedBytes(): number {
+  get freedBytes(): number {
     return Math.max(this.#retention?.bytesAtLimit ?? 0, this.#peakBytes - this.log.bytes);
   }
 
@@ -414,37 +304,12 @@ export class Replica {
   }
 
   #createReader(): TopicReader<ReadEvent> {
-    const { key, isRemote } = this;
-    const { host, passes } = this.#context;
-    // For a topic in a linked mesh, the returned events carry the topic name that the program used, without the
-    // `@mesh/` prefix.
-    const topic = isRemote ? parseTopicKey(key).topic : nameOf(key);
-    return new TopicReader({
-      replicator: this.replicator,
-      server: this.server,
-      eventsOf: (batches, reading) => newEvents(topic, batches, reading, host),
-      timeOf: ({ time }) => time,
-      numberOf: ({ n }) => n,
-      prove: (keeper, batches) => passes.readable(key, this.#keeperRef(keeper), batches),
-      findPass: (keeper, writer) =>
-        passes.askForMissing(key, this.#keeperRef(keeper), [writer]).then(() => !passes.lacks(key, writer)),
-      mesh: () => {
-        // For a topic of a linked mesh (`isRemote`), act as if this node already had that mesh's directory. The
-        // directory never arrives, and the node finds that mesh's keepers by a search instead.
-        const isKnown = isRemote || host.members.knows(meshOf(key));
-        return { isKnown, isAlone: isKnown && host.members.isAloneIn(meshOf(key)) };
-      },
-      onNoKeeper: () => {
-        // Report nothing if this node is a leaf that has no home. Such a leaf cannot tell whether the topic has a
-        // keeper.
-        if (host.leaf !== undefined && !host.members.knows(meshOf(key))) return;
-        const isWaiting = whileRepeated(host.clock);
-        const lasts = () => isWaiting() && this.replicator.keepers.length === 0;
-        host.report({ kind: "no-keeper", topic: key, isRemote, ...(host.leaf && { isLeaf: true }) }, lasts);
-      },
-      refusal: () => this.#refusal,
-      isKeeper: () => this.replicator.options.keeps && this.#context.isKeeper(key),
-    });
+    return createReader(
+      this,
+      this.#context,
+      (id) => this.#keeperRef(id),
+      () => this.#refusal,
+    );
   }
 
   hasEventsOf(id: string): boolean {
@@ -463,14 +328,14 @@ export class Replica {
     const count = this.missingEvents;
     this.#reportedMissing = count;
     if (count > 0)
-      this.#context.host.report({ kind: "missing-events", topic: this.key, count }, () => this.#missesEvents);
+      this.#context.host.report({ kind: "missing-events", topic: this.key, count }, () => this.missesEvents);
   }
 
   get isOpen(): boolean {
     return !this.#isClosed;
   }
 
-  get #missesEvents(): boolean {
+  get missesEvents(): boolean {
     return this.isOpen && this.missingEvents > 0;
   }
 
