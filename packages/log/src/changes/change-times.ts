@@ -33,6 +33,8 @@ import { ALL_KEYS, FutureKeys, futureKeysIn, type KeyCount } from "./future-keys
 const AHEAD_MS = 60_000;
 /** Writes wait for a search, so it begins no further file after this many bytes. */
 const SEARCHED_BYTES = 128 * 2 ** 20;
+/** Until a key is known to be far ahead, a search reads only this much of the files to which no index points. */
+const GUESSED_BYTES = 2 ** 20;
 /** After a crash, a search finds the changes since the file was last written. */
 const STORE_MS = 3_600_000;
 const TELL_MS = 1_000;
@@ -199,28 +201,31 @@ export class ChangeTimes {
   async #search(nowMs: number): Promise<void> {
     const { disk, indexes } = this.#files;
     const searched = new Set<string>();
-    let leftBytes = SEARCHED_BYTES;
+    let readBytes = 0;
+    const mayGuess = ({ size }: LogFile) => this.#keys.latestMs > nowMs + AHEAD_MS || readBytes + size <= GUESSED_BYTES;
+    const note = (batch: Batch) => this.#note(batch, batch.id === this.#log.id ? nowMs : nowMs + AHEAD_MS);
     // A compaction can replace files during the search, so each round looks at the list again.
-    const readAll = async (isWanted: (file: LogFile) => boolean | Promise<boolean>) => {
+    const readAll = async (startOf: (file: LogFile) => Promise<number | undefined>) => {
       for (const file of this.#files.all.toReversed()) {
         const { name, size } = file;
-        if (leftBytes <= 0 || this.#isClosed || searched.has(name) || !(await isWanted(file))) continue;
-        if (this.isAhead) searched.add(name);
-        leftBytes -= size;
+        const at =
+          readBytes >= SEARCHED_BYTES || this.#isClosed || searched.has(name) ? undefined : await startOf(file);
+        if (at === undefined) continue;
+        if (this.isAhead && at === 0) searched.add(name);
+        readBytes += size - at;
         // Damage is left to the reads that need the events.
-        await withLogFile(disk, name, (open) => open.readAll(size, (batch) => this.#note(batch, nowMs))).catch(
-          () => {},
-        );
+        await withLogFile(disk, name, (open) => open.readAll(size, note, at || undefined)).catch(() => {});
       }
     };
     await readAll(async (file) => {
       const index = await indexes.known(file).catch(() => undefined);
-      if (index !== undefined && index.newestMs <= nowMs) return false;
-      const content = await index?.blocks().catch(() => undefined);
-      return content?.blocks.some(({ keys, newestMs }) => newestMs > nowMs && keys?.length !== 0) ?? true;
+      if (index === undefined) return mayGuess(file) ? 0 : undefined;
+      if (index.newestMs <= nowMs) return undefined;
+      const content = await index.blocks().catch(() => undefined);
+      return content ? content.blocks.find(({ keys, newestMs }) => newestMs > nowMs && keys?.length !== 0)?.at : 0;
     });
     // The later changes of these keys have their times in labels, which no index shows.
-    await readAll(() => this.isAhead);
+    if (this.isAhead) await readAll(async (file) => (mayGuess(file) ? 0 : undefined));
     this.#announce();
   }
 
