@@ -19,7 +19,7 @@ export const RESUMES: Guarantee<OwedEvent> = {
   promise: "http-resume",
   excuses: [
     { exception: "http-resume/new-reader", applies: ({ isBeforeNewStart }) => isBeforeNewStart },
-    { exception: "http-resume/start-by-clock", applies: ({ isBeforeClock }) => isBeforeClock },
+    { exception: "true-time/unnoticed", applies: ({ isBeforeClock }) => isBeforeClock },
     { exception: "http-resume/lost", applies: ({ isDestroyed }) => isDestroyed, problem: "events-lost" },
   ],
 };
