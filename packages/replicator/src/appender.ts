@@ -66,7 +66,7 @@ export class Appender {
    */
   #resuming: Promise<void> | undefined;
   /** The keeper's answer to that query. */
-  #keptAtStart: Position | undefined;
+  keptAtStart: Position | undefined;
   #askingAgain: Promise<void> | undefined;
   /** True until the keepers were asked, if the log has opened with keys in the future. Their times may have moved on. */
   #hasOldTimes: boolean;
@@ -161,20 +161,6 @@ export class Appender {
     return this.#resuming;
   }
 
-  /** Whether a keeper has reported events of this node above the number `n` that the log lacks, as after a restore. */
-  lacksKeptEvents(n: number): boolean {
-    const { log, id } = this.#options;
-    const writer = writerOf(id);
-    return [this.#keptAtStart, ...this.#replicator.keepers.map((keeper) => this.#replicator.toldBy(keeper.id))].some(
-      (kept) => {
-        // A keeper can have the newest events of this process before this disk has them.
-        const newest = kept?.endsOf(writer).find(({ incarnation }) => incarnation === log.own.incarnation);
-        const lacking = kept === undefined ? [] : [...log.seen.lacks(kept.onlyWriter(writer))];
-        return lacking.some(([, of, [first, last]]) => first > n && !(of === newest?.incarnation && last === newest.n));
-      },
-    );
-  }
-
   /** Rejects if no event can be appended now. */
   async #prepare(timeoutMs: number): Promise<void> {
     const { keeps } = this.#options;
@@ -261,7 +247,7 @@ export class Appender {
       // If this keeper does not answer or refuses, try the next keeper.
       const kept = await this.#ask(keeper, end.signal);
       if (kept === undefined) continue;
-      this.#keptAtStart = kept;
+      this.keptAtStart = kept;
       if (!log.hasWritten || !this.#hasOldTimes) log.own.goOnAfter(kept);
       break;
     }

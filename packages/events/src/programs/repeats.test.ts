@@ -14,7 +14,7 @@ test("the names of events that come back after a restored backup are known again
   const repeats = new Repeats({ shares, clock: { nowMs: () => 0, wallMs: () => 0 }, report: expect.fail });
   const topic = {
     key: "m/sales",
-    watchKeptEvents: async () => () => false,
+    keptOwnEvents: async () => ({ areLacking: false }),
     mayRegainOwnEvents: async () => false,
     onOwnEventsRestored: (listener: () => void) => {
       onRestored = listener;
@@ -48,7 +48,7 @@ test("all waiting requests know the names of events that come back during the se
     async *ownEvents() {
       for (const event of events) yield { name: { incarnation: "a", n: 1 }, event };
     },
-    watchKeptEvents: async () => () => false,
+    keptOwnEvents: async () => ({ areLacking: false }),
     mayRegainOwnEvents: async () => {
       events = [encodeEvent({ headers: { "idempotency-key": requestHeaderOf(name) }, body })];
       onRestored();
@@ -69,7 +69,7 @@ test("a node is unsure of idempotency keys until its absent event is a week old"
   });
   const topic = {
     key: "m/sales",
-    watchKeptEvents: async () => () => false,
+    keptOwnEvents: async () => ({ areLacking: false }),
     mayRegainOwnEvents: async () => false,
     onOwnEventsRestored: () => () => {},
     deletedRequests: async () => [],
@@ -90,7 +90,7 @@ test("one client's names do not push out those of another, in the same topic or 
   const repeats = new Repeats({ shares, clock: { nowMs: () => 0, wallMs: () => 0 }, report: expect.fail });
   const topic = (key: string) => ({
     key,
-    watchKeptEvents: async () => () => false,
+    keptOwnEvents: async () => ({ areLacking: false }),
     mayRegainOwnEvents: async () => false,
     onOwnEventsRestored: () => () => {},
     deletedRequests: async () => [],

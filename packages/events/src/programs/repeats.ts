@@ -12,6 +12,7 @@ import { clientUser, type Hold, MeshError, type Share } from "@meshwork/base";
 import { type EventName, isDiskFault } from "@meshwork/log";
 import type { Appending } from "@meshwork/replicator";
 import type { EventsHost, HostClock } from "../host.js";
+import type { KeptOwnEvents } from "../topics/kept-own-events.js";
 import { type DeletedRequest, MAX_REQUESTS, OWN_EVENTS, requestIn } from "../topics/storage/deleted-requests.js";
 import type { Removals } from "../topics/storage/removals.js";
 import type { Topic } from "../topics/topic.js";
@@ -34,6 +35,8 @@ const REQUEST_BYTES = 450;
  * whose old events expire would cause warnings for ever. A week is a guess that covers a program's longest outage.
  */
 const WARN_MS = 7 * 24 * 3_600_000;
+/** After a failure to fetch idempotency keys from the keepers, the node waits this long for its next attempt. */
+const FETCH_AGAIN_MS = 3_600_000;
 
 /** Identifies a request by its client and its idempotency key, because two clients may choose the same key. */
 export interface RequestName {
@@ -100,6 +103,8 @@ interface KnownTopic {
   unsureUntilMs: number;
   /** Whether only the keepers have some recent events of this node, and with them their idempotency keys. */
   isBehind?: () => boolean;
+  /** From this monotonic time on, a node that is behind searches again. It is undefined during a search. */
+  fetchesAtMs?: number | undefined;
   readonly stopWatching: () => void;
   /** The clients that have recently used the topic. The topic is forgotten when this set is empty. */
   readonly clients: Set<string>;
@@ -209,7 +214,10 @@ export class Repeats {
     this.#known.set(topic.key, known);
     known.clients.add(client);
     this.#noteUse(client, topic.key, share.isTight("stored") ? LEAST_TOPICS : MAX_TOPICS);
+    const { fetchesAtMs = Number.POSITIVE_INFINITY } = known;
+    if (this.#options.clock.nowMs() >= fetchesAtMs && known.isBehind?.()) known.isStale = true;
     if (known.requests !== undefined && !known.isStale) return known.requests;
+    known.fetchesAtMs = undefined;
     known.isStale = false;
     known.requests = Promise.resolve(known.requests).then((before) => this.#read(topic, known, share, before));
     known.requests.catch(() => this.#forget(topic.key));
@@ -289,8 +297,10 @@ export class Repeats {
           `the node cannot read some of its events of ${topic.key} now, so it cannot recognise a repeated idempotency key; repeat the request`,
         );
       state.unsureUntilMs = await this.#unsureUntilMs(topic, afterGaps);
-      const lacksKeptEvents = await topic.watchKeptEvents(lastOld);
-      state.isBehind = () => clock.nowMs() < warnsUntilMs && lacksKeptEvents();
+      const kept = await topic.keptOwnEvents(lastOld);
+      if (kept.areLacking) await this.#fetch(kept, known);
+      state.isBehind = () => clock.nowMs() < warnsUntilMs && kept.areLacking;
+      state.fetchesAtMs = kept.areLacking || before !== undefined ? clock.nowMs() + FETCH_AGAIN_MS : 0;
     } catch (error) {
       release(known);
       if (error instanceof MeshError || !isDiskFault(error)) throw error;
@@ -310,6 +320,18 @@ export class Repeats {
       }
     }
     return known;
+  }
+
+  async #fetch(kept: KeptOwnEvents, known: TopicRequests): Promise<void> {
+    const ofDisk = [...known.values()].map((own) => [own, [...own.entries()]] as const);
+    let lastFetched = 0;
+    await kept.fetch((name, event) => {
+      this.#recall(known, name, event);
+      lastFetched = name.n;
+    });
+    // The fetched requests must not displace newer ones.
+    for (const [own, requests] of ofDisk)
+      for (const [name, request] of requests) if (request.progress.last!.n > lastFetched) own.set(name, request);
   }
 
   async #unsureUntilMs(topic: Topic, afterGaps: ReadonlyMap<number, number>): Promise<number> {

@@ -16,6 +16,7 @@ import type { Appending } from "@meshwork/replicator";
 import { tenantOf } from "../topic-keys.js";
 import type { TopicRights } from "./access/rights.js";
 import type { TopicRules } from "./access/topic-rules.js";
+import { KeptOwnEvents } from "./kept-own-events.js";
 import type { KeptSet } from "./kept-set.js";
 import type { ReadQuery } from "./reading/query.js";
 import type { ReadEvent } from "./reading/read-event.js";
@@ -102,11 +103,8 @@ export interface Topic {
   mayRegainOwnEvents(): Promise<boolean>;
   /** Resolves with true if a keeper that answers soon has newer events of this node than this disk, as after a restore. */
   isBehindKeepers(): Promise<boolean>;
-  /**
-   * Waits for the keepers as the first append does. Resolves with a function that tells, without a message, whether they
-   * have reported events of this node above the number `n` that this disk lacks.
-   */
-  watchKeptEvents(n: number): Promise<() => boolean>;
+  /** Waits for the keepers as the first append does, and then looks for own events above `lastOld` that only they have. */
+  keptOwnEvents(lastOld: number): Promise<KeptOwnEvents>;
   /**
    * Resolves with true when the events that this node has stored so far are synced, and `copies` keepers have confirmed
    * them. Resolves with false after the timeout, or when the signal aborts.
@@ -292,10 +290,10 @@ export class TopicHandle implements Topic {
     return replicator.appender.isBehindKeepers();
   }
 
-  async watchKeptEvents(n: number): Promise<() => boolean> {
-    const { appender } = (await this.#parts.replicas.open(this.key)).replicator;
-    await appender.resume();
-    return () => appender.lacksKeptEvents(n);
+  async keptOwnEvents(lastOld: number): Promise<KeptOwnEvents> {
+    const { replicator } = await this.#parts.replicas.open(this.key);
+    await replicator.appender.resume();
+    return new KeptOwnEvents(replicator, (query) => this.read(query), lastOld);
   }
 
   async secureOwnEvents(wanted: Pick<Appending, "copies" | "timeoutMs">, signal: AbortSignal): Promise<boolean> {

@@ -24,7 +24,7 @@ export const HTTP_FAULTS = {
               deletedRequests: async () => [],
               lastAbsentOwnEvent: async () => 0,
               onOwnEventsRestored: () => () => {},
-              watchKeptEvents: async () => () => false,
+              keptOwnEvents: async () => ({ areLacking: false }),
               async *ownEvents() {},
             }),
             ...rest,

@@ -110,16 +110,20 @@ describe.each<[string, MachineOptions]>([
       expect(await chain.receipts("shop", ids)).toEqual(["absent"]);
     }));
 
-  test("the first request after a restore is recognised or warned of", () =>
+  test.each(["online", "offline"])("a node that is restored %s gets its idempotency keys back", (state) =>
     withChain({ office: KEEPER, shop }, async (chain, mesh) => {
       const sell = () => chain.ask("shop", "POST", "/topics/sales?copies=1", "tea", "sale-1");
       const first = await sell();
       chain.node("shop").crash();
       await restore(mesh, "shop", "sales", new Map());
+      if (state === "offline") mesh.split("shop");
       await chain.start("shop");
+      if (state === "offline") await chain.sell("shop", "cake").then(() => chain.split());
       expect(first.warnings).toEqual([]);
-      expect(await sell()).toMatchObject(shop.keep ? first : { warnings: ["keys-lost"] });
-    }));
+      expect(await sell()).toEqual(first);
+      expect((await chain.ask("shop", "POST", "/topics/sales", "soup", "sale-2")).warnings).toEqual([]);
+    }),
+  );
 
   test("a repeated PUT or DELETE does not undo a newer change, also after a crash", () =>
     withChain({ office: KEEPER, shop }, async (chain) => {
@@ -161,6 +165,19 @@ describe.each<[string, MachineOptions]>([
       expect(Object.fromEntries(page.values)).toEqual({ tea: 2, soup: 3 });
     }));
 });
+
+test("a restored node that may not read its topic warns that it lacks idempotency keys", () =>
+  withChain({}, async (chain, mesh) => {
+    Object.assign(mesh, { isClosed: true, provesTypes: true });
+    await chain.start("office", KEEPER);
+    mesh.signRules([{ topic: "sales", keepers: ["office"], writers: ["shop"], readers: ["office"] }], "office");
+    for (const warnings of [[], ["keys-lost"]]) {
+      await chain.start("shop");
+      expect(await chain.ask("shop", "POST", "/topics/sales?copies=1", "tea", "sale-1")).toMatchObject({ warnings });
+      chain.node("shop").crash();
+      await restore(mesh, "shop", "sales", new Map());
+    }
+  }));
 
 test("the only keeper's disk is enough, and a topic that nobody keeps stays here", () =>
   withChain({ shop: {} }, async (chain) => {
