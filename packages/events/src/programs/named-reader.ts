@@ -201,6 +201,7 @@ async function openLocalCursor(read: NamedRead): Promise<Opened & { readonly beg
   const { topics, topic, reader, query, call } = read;
   const stored = { topic, name: reader, copyMs: undefined, skipsCopy: () => true };
   const { store, known } = await loadReader(topics, stored, { from: "disk" });
+  store.mayBeOutdated = true;
   store.about = query.key === undefined ? undefined : { key: query.key };
   if (known !== undefined || query.last !== 0)
     return { store, cursor: new Cursor(store, known?.done), beginning: { after: known?.done } };

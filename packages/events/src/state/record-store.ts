@@ -45,6 +45,11 @@ export class RecordStore implements CursorStore {
   deletedMs = 0;
   /** Each write stores this description of the consumer. `load` sets it to the stored description. */
   about: ConsumerAbout | undefined;
+  /**
+   * Set this if other nodes may have newer progress than `load` has found. Each write is then dated just after the
+   * record before it, so that compaction keeps the newer progress.
+   */
+  mayBeOutdated = false;
   readonly #options: RecordStoreOptions;
   /**
    * The timestamp of the newest progress record that this store has read or written. The next record needs a later
@@ -240,6 +245,6 @@ export class RecordStore implements CursorStore {
   }
 
   #nextTime(): number {
-    return nextChangeTime(this.#options.clock.wallMs(), this.#latestMs) ?? MAX_TIME_MS;
+    return nextChangeTime(this.mayBeOutdated ? 0 : this.#options.clock.wallMs(), this.#latestMs) ?? MAX_TIME_MS;
   }
 }

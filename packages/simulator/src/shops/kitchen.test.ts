@@ -1,4 +1,4 @@
-import { bytesOf, recordTraffic, VirtualMesh } from "@meshwork/events/testing";
+import { bytesOf, recordTraffic, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
 import { expect, test } from "vitest";
 import { OUTAGES, portOf, runKitchen } from "./kitchen.js";
 
@@ -6,6 +6,14 @@ const BOTH = [false, true];
 const KITCHENS = OUTAGES.flatMap((outage) =>
   BOTH.flatMap((isLeaf) => BOTH.map((startsOffline) => ({ outage, isLeaf, startsOffline }))),
 );
+
+async function takeOne(node: VirtualNode, text: string): Promise<void> {
+  await node.append("sales", text);
+  for await (const event of node.read("sales", { reader: "kitchen" })) {
+    expect(event.text()).toBe(text);
+    return await event.done();
+  }
+}
 
 /** These four kitchens have each outage, and each combination of the other two choices. */
 const SAMPLE = KITCHENS.filter((_, index) => [3, 4, 10, 13].includes(index));
@@ -28,18 +36,11 @@ test.each([{}, { leaf: {} }])("an export during an outage says that no keeper ca
   }),
 );
 
-test("a named reader resumes after a restart during an outage, and later at another node", () =>
+test.each(BOTH)("a named reader resumes after a restart offline, and later at another node; it is new: %s", (isNew) =>
   VirtualMesh.test(async (mesh) => {
     const office = mesh.start("office", { keep: ["sales"] });
     let shop = mesh.start("shop");
-    const takeOne = async (node: typeof shop, text: string): Promise<void> => {
-      await node.append("sales", text);
-      for await (const event of node.read("sales", { reader: "kitchen" })) {
-        expect(event.text()).toBe(text);
-        return await event.done();
-      }
-    };
-    await takeOne(shop, "tea");
+    if (!isNew) await takeOne(shop, "tea");
     mesh.split("shop");
     for (const text of ["soup", "cake"]) {
       await takeOne(shop, text);
@@ -49,6 +50,20 @@ test("a named reader resumes after a restart during an outage, and later at anot
     mesh.heal();
     await mesh.sleep(30_000);
     await takeOne(office, "pie");
+  }),
+);
+
+test("a named reader that starts offline dates its progress before that of other nodes, which compaction keeps", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, shop] = [mesh.start("office", { keep: ["sales"] }), mesh.start("shop")];
+    mesh.split("shop");
+    for (const node of [office, shop]) await takeOne(node, node.name);
+    mesh.heal();
+    await mesh.sleep(30_000);
+    const records = [];
+    for await (const events of office.events.topic("mesh.groups.sales").read({})) records.push(...events);
+    records.sort((one, other) => one.changedAtMs - other.changedAtMs);
+    expect(records.map(({ from }) => from.id)).toEqual([shop.id, office.id]);
   }));
 
 test("a leaf pays no more for a read that follows its own log", async () => {
