@@ -7,6 +7,7 @@
  * 2. Each delayed event that the group has read is done, released, in the index, or in `#unscanned`.
  * 3. The index holds only jobs after `#through`. So a step may count each job up to that point as done, unless the job
  *    is released or not scanned yet.
+ * 4. A correction of due times would falsify a step. While one is possible, each finished job goes into `settled` instead.
  *
  * A `Backlog` owns one instance while its group has delayed jobs, and ends it with `close`. The memory of the index is
  * charged to the group's share.
@@ -29,6 +30,8 @@ import { joined, rangeOf, withinRanges, withoutRanges } from "./writer-ranges.js
 const TICK_MS = 1_000;
 /** The pause between two searches for events that have reached the log late, or that have left it. */
 const CHECK_MS = 5_000;
+/** Rule 4 leaves at most this many gaps among a writer's events. Then the due times stay as they are. */
+const MAX_GAPS = 500;
 
 export interface DelayedJobsOptions {
   readonly source: DelaySource;
@@ -62,6 +65,8 @@ export class DelayedJobs {
   #isScanning: boolean;
   /** True until the first scan has ended, and the due jobs that fit into memory are released. */
   isLoading: boolean;
+  /** Whether rule 4 applies. This stays true after a correction, because the index still has the old times. */
+  #mayMove = false;
   #isReading = false;
   #isWoken = false;
   #hasChanged = false;
@@ -135,7 +140,17 @@ export class DelayedJobs {
     job.removeFrom(this.#releasedEvents);
     this.#releasedBytes -= job.bytes;
     for (const { seen, done } of this.#progress.steps) if (job.isIn(seen)) job.addTo(done);
+    if (this.#mayMove) this.#settleAlone(job);
     this.#noteChange();
+  }
+
+  #settleAlone(job: DelayedJob): void {
+    const { settled } = this.#progress;
+    const { writer, incarnation } = job.point;
+    job.addTo(settled);
+    if (settled.missing(writer, incarnation, 1, Number.MAX_SAFE_INTEGER).length <= MAX_GAPS) return;
+    this.#options.source.fixTimes();
+    this.#mayMove = false;
   }
 
   #take(event: ReadEvent): void {
@@ -181,6 +196,7 @@ export class DelayedJobs {
   }
 
   #noteChange(): void {
+    this.#mayMove ||= this.#options.source.mayMoveTimes();
     this.#hasChanged = true;
     this.wake();
   }
@@ -386,7 +402,7 @@ export class DelayedJobs {
   }
 
   #addStep(): void {
-    if (this.#through === undefined) return;
+    if (this.#through === undefined || this.#mayMove) return;
     this.#seen.merge(this.#options.position.rest.without(this.#unscanned));
     this.#progress.add({ through: this.#through, seen: this.#seen, done: this.#seen.without(this.#releasedEvents) });
   }

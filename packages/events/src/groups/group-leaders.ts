@@ -36,6 +36,7 @@ interface Led {
   /** The topic, as `<mesh>/<topic>`. */
   readonly key: string;
   readonly leader: GroupLeader;
+  readonly isAlone: boolean;
   /** The name of the peer or client that started the group. */
   readonly user: string;
   /** The number of workers that are connected or joining. */
@@ -48,7 +49,7 @@ export class GroupLeaders {
   readonly #topics: Topics;
   readonly #goodbyes: Goodbyes;
   readonly #led = new Map<string, Led>();
-  readonly #stopWatching: () => void;
+  readonly #stops: readonly (() => void)[];
   readonly #startedAtMs: number;
   #cancelReturn = () => {};
   #isClosing = false;
@@ -57,7 +58,15 @@ export class GroupLeaders {
     this.#goodbyes = goodbyes;
     this.#topics = topics;
     this.#startedAtMs = topics.host.clock.nowMs();
-    this.#stopWatching = topics.host.members.onChange((change) => this.#membersChanged(change));
+    const { host, replicas } = topics;
+    this.#stops = [
+      host.members.onChange((change) => this.#membersChanged(change)),
+      // Between a step and the correction of the jobs, a leader would let jobs expire or run early.
+      host.time.onChange((stepMs) => {
+        if (stepMs !== 0 && host.time.isConfirmed) this.#readAgain((key) => replicas.ready(key)?.stamps?.mayCorrect);
+      }),
+      replicas.onTimesCorrected((corrected) => this.#readAgain((key) => key === corrected)),
+    ];
     topics.removals.addUser(() => {
       for (const led of [...this.#led.values()]) if (topics.removals.refusalOf(led.key)) void this.#end(led);
     });
@@ -164,7 +173,7 @@ export class GroupLeaders {
     const askAbout: GroupLeaderOptions["askAbout"] = (workers, onEnded) =>
       this.#goodbyes.ask(key, rightToJoin({ group, isAlone }), workers, onEnded);
     const leader = new GroupLeader({ clock, share, source, isUnordered, onFailed, askAbout });
-    const led: Led = { key, leader, user: user.name, workers: 0, cancelIdleEnd: undefined };
+    const led: Led = { key, leader, isAlone, user: user.name, workers: 0, cancelIdleEnd: undefined };
     this.#led.set(name, led);
     return led;
   }
@@ -198,6 +207,11 @@ export class GroupLeaders {
       if ((leaderOf(this.#topics, led.key) ?? id) !== id || !this.#topics.rights.isKeeper(led.key)) void this.#end(led);
   }
 
+  /** Ends the leaders of these topics. The workers join new leaders, which read the jobs with their true times. */
+  #readAgain(isAffected: (key: string) => boolean | undefined): void {
+    for (const led of [...this.#led.values()]) if (!led.isAlone && isAffected(led.key)) void this.#end(led);
+  }
+
   async #end(led: Led): Promise<void> {
     for (const [name, each] of this.#led) if (each === led) this.#led.delete(name);
     led.cancelIdleEnd?.();
@@ -207,7 +221,7 @@ export class GroupLeaders {
   /** Stores the state of each group, so that another keeper can take over. */
   async close(): Promise<void> {
     this.#isClosing = true;
-    this.#stopWatching();
+    for (const stop of this.#stops) stop();
     this.#cancelReturn();
     await Promise.all([...this.#led.values()].map((led) => this.#end(led)));
   }

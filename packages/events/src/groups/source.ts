@@ -51,6 +51,10 @@ export interface DelaySource {
   read(after: Position, signal: AbortSignal): AsyncIterable<readonly ReadEvent[]>;
   /** `stored` holds the events that this keeper has or once had, and `gone` those that it has deleted for good. */
   holdings(): Promise<{ readonly stored: Position; readonly gone: Position; readonly isCompacted: boolean }>;
+  /** Whether this node may still correct the due times of its own events. */
+  mayMoveTimes(): boolean;
+  /** Gives up that correction. */
+  fixTimes(): void;
   /** Called when the group begins to hold events back. */
   onHolding(): void;
   /** Called when the keeper has deleted delayed jobs that had not run. */

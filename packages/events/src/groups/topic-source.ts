@@ -88,6 +88,7 @@ export class TopicSource implements GroupSource {
   async load(signal: AbortSignal): Promise<GroupState> {
     const { topics, key, group, share } = this.#options;
     await topics.at(groupsTopicOf(key)).claim(share);
+    await topics.at(key).timesSettled();
     const known = await this.#store.load({ timeoutMs: LOAD_MS, signal, share }).catch((error: MeshError) => {
       signal.throwIfAborted();
       if (error.code === "MESH_E_DATA_DIR") throw error;
@@ -165,6 +166,8 @@ export class TopicSource implements GroupSource {
         release();
         return { stored, gone: replica.log.gone.copy(), isCompacted: replica.limits?.compact === true };
       },
+      mayMoveTimes: () => topics.replicas.ready(key)?.stamps?.mayCorrect === true,
+      fixTimes: () => topics.replicas.ready(key)?.stamps?.beginSending()(),
       onHolding: () => topics.delays.watch(key),
       onLost: (count) => topics.host.report({ kind: "delayed-jobs-lost", topic: key, group, count }),
     };

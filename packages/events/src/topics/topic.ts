@@ -121,6 +121,10 @@ export interface Topic {
    * called at once.
    */
   onOwnEventsRestored(listener: () => void): () => void;
+  /** Calls the listener when this node has corrected the times of its events. The result removes the listener. */
+  onTimesCorrected(listener: () => void): () => void;
+  /** Resolves when no such correction is running or about to begin. */
+  timesSettled(): Promise<void>;
 }
 
 export interface OwnEvent {
@@ -313,5 +317,13 @@ export class TopicHandle implements Topic {
 
   onOwnEventsRestored(listener: () => void): () => void {
     return this.#parts.replicas.onOwnEventsRestored(this.key, listener);
+  }
+
+  onTimesCorrected(listener: () => void): () => void {
+    return this.#parts.replicas.onTimesCorrected((key) => key === this.key && listener());
+  }
+
+  async timesSettled(): Promise<void> {
+    await (await this.#parts.replicas.existing(this.key))?.stamps?.settled();
   }
 }
