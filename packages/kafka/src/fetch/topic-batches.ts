@@ -38,6 +38,9 @@ export class TopicBatches {
     this.#loads = loads;
     this.#cached = { disk: new CachedTopic(caches.disk), archive: new CachedTopic(caches.archive) };
     setMaxListeners(0, this.#end.signal);
+    const dropCached = () => caches.disk.dropTopic(this.#cached.disk);
+    const stopWatching = topic.onTimesCorrected(() => void allSettled([...this.#running]).then(dropCached));
+    this.#end.signal.addEventListener("abort", stopWatching);
   }
 
   /** Undefined until `open` has resolved, and after the topic's log has closed. */

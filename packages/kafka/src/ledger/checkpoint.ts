@@ -11,6 +11,7 @@ import {
   SmallFile,
 } from "@meshwork/log";
 import type { Epoch } from "./epochs.js";
+import type { Movable } from "./numbering.js";
 import type { StoredPages } from "./pages.js";
 
 export const FORMAT = 1;
@@ -30,6 +31,7 @@ export interface Checkpoint {
   readonly epochs: readonly Epoch[];
   readonly pages: StoredPages;
   readonly rewrittenCount: number;
+  readonly movable?: Movable | undefined;
   /** The events that have an offset. Positions and the states of producers are stored in base64. */
   readonly numbered: string;
   /** Includes the deleted events that have had an offset. */

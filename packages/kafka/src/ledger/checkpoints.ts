@@ -145,6 +145,7 @@ export class Checkpoints {
     return {
       ...{ format: FORMAT, node: context.host.self.id, base, starts, epochs, rewrittenCount },
       pages: state.pages.stored,
+      movable: state.movable,
       numbered: encodeEvents(numbered),
       earlier: encodeEvents(state.earlier),
       producers: state.producers.encode().toString("base64"),

@@ -7,6 +7,7 @@
  *
  * A `TopicLedger` owns the instance. Its size depends on the numbers of partitions, writers and producers.
  */
+import type { FollowedLog } from "@meshwork/events";
 import { type Batch, type EventName, endOfEventAt, HEAD_BYTES, LENGTH_BYTES, type Position } from "@meshwork/log";
 import type { ProducerStates } from "../records/producer-states.js";
 import { StoredEvent } from "../records/stored-event.js";
@@ -17,6 +18,14 @@ import type { Pages } from "./pages.js";
 
 /** The ledger remembers up to this many of this node's last runs, so that Produce finds its offsets without a search. */
 const MAX_OWN_RUNS = 512;
+
+/** The events between these two sequences were numbered while this node could still correct the times of its own. */
+export interface Movable {
+  readonly from: number;
+  readonly to: number;
+  /** The time of the last correction before these events. */
+  readonly correctedAtMs: number | undefined;
+}
 
 export interface NumberingState {
   readonly base: number;
@@ -30,6 +39,7 @@ export interface NumberingState {
   /** The first offset of each partition that clients may ask for. */
   starts: readonly number[];
   epochs: readonly Epoch[];
+  movable?: Movable | undefined;
 }
 
 interface OwnRun {
@@ -47,6 +57,7 @@ export class Numbering {
   readonly state: NumberingState;
   readonly #self: string;
   readonly #onLate: (isRepeat: boolean) => void;
+  readonly #stamps: FollowedLog["stamps"];
   readonly #ownRuns: OwnRun[] = [];
   /** The author of the last batch. */
   #author: Author = { writer: "", incarnation: "" };
@@ -55,7 +66,13 @@ export class Numbering {
    * `self` is this node's id. `onLate` is called when events get their offsets after later events of their writer, or
    * when deleted events have come back and get a second offset (`isRepeat`).
    */
-  constructor(state: NumberingState, self: string, onLate: (isRepeat: boolean) => void = () => {}) {
+  constructor(
+    state: NumberingState,
+    self: string,
+    onLate: (isRepeat: boolean) => void = () => {},
+    stamps?: FollowedLog["stamps"],
+  ) {
+    this.#stamps = stamps;
     this.#onLate = onLate;
     this.state = state;
     this.#self = self;
@@ -67,7 +84,8 @@ export class Numbering {
 
   /** Numbers those events of the batch that have no offset yet. */
   add(batch: Batch): void {
-    const { numbered, earlier } = this.state;
+    const { numbered, earlier, pages, movable } = this.state;
+    const { sequence } = pages;
     const { writer, incarnation, origin, first, last } = batch;
     if (this.#author.incarnation !== incarnation || this.#author.writer !== writer) {
       this.#author = { writer, incarnation };
@@ -79,6 +97,9 @@ export class Numbering {
       else if (hasLaterThan(numbered, this.#author, to) || hasLaterThan(earlier, this.#author, to)) this.#onLate(false);
     }
     numbered.add(writer, incarnation, first, last);
+    if (batch.id !== this.#self || !this.#stamps?.mayCorrect) return;
+    const { correctedAtMs } = movable ?? this.#stamps;
+    this.state.movable = { from: movable?.from ?? sequence, to: pages.sequence, correctedAtMs };
   }
 
   #addRange(batch: Batch, first: number, last: number): void {

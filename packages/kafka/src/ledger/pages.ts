@@ -94,10 +94,10 @@ export class Pages {
     this.#latestMs = Math.max(this.#latestMs, entry.timeMs);
   }
 
-  /** Adds the reader's current entry with the offsets that it has there. */
-  copy(reader: PageReader): void {
+  /** Adds the reader's current entry with the offsets that it has there, and with at least the time `leastMs`. */
+  copy(reader: PageReader, leastMs = 0): void {
     if (reader.sequence > this.sequence) this.skipTo(reader.offsets);
-    this.add(reader);
+    this.add(reader.timeMs < leastMs ? { ...reader, timeMs: Math.ceil(leastMs) } : reader);
   }
 
   /** Leaves the offsets below these without events. */

@@ -42,11 +42,15 @@ export function knownTo({ seen, lost }: Log): Position {
   return known;
 }
 
-function numberingOf({ host, name }: LedgerContext, state: NumberingState): Numbering {
+function numberingOf({ host, name, topic }: LedgerContext, state: NumberingState): Numbering {
   const repeated = `events of ${name} that this node had deleted have come back from other nodes, and get new offsets. Consumers that have read these events before get them a second time`;
   const late = `events of ${name} have reached this node after later events of their writer, so consumers get them out of order. This happens when lost events are repaired, or when retention deletes events before all keepers have them`;
-  return new Numbering(state, host.self.id, (isRepeat) =>
-    host.problems.raise(isRepeat ? "kafka-events-returned" : "kafka-events-late", name, isRepeat ? repeated : late),
+  return new Numbering(
+    state,
+    host.self.id,
+    (isRepeat) =>
+      host.problems.raise(isRepeat ? "kafka-events-returned" : "kafka-events-late", name, isRepeat ? repeated : late),
+    topic.stamps,
   );
 }
 
@@ -112,6 +116,7 @@ async function resume(context: LedgerContext, stored: Checkpoint): Promise<Numbe
   const earlier = decodeEvents(stored.earlier, log.seen.incarnations);
   const state = { base, pages, numbered, earlier, producers: producersOf(stored), starts, epochs, rewrittenCount };
   const numbering = numberingOf(context, state);
+  numbering.state.movable = stored.movable;
   if (stored.isOpen) await numberEnd(log, stored, numbering);
   ranges.adopt(name, base, epochs.at(-1)!.epoch);
   state.epochs = withEpoch(epochs, ranges.epoch, pages.ends);

@@ -47,9 +47,19 @@ export async function needsRewrite(state: NumberingState, gone: Position): Promi
   return start > 0 && (await pages.findSequence(start)) >= Math.max(MIN_FREED_PAGES, pages.count / 2);
 }
 
-/** Copies the entries that are still needed into the empty pages `fresh`, which then replace the ledger's pages. */
-export async function rewrite(state: NumberingState, gone: Position, fresh: Pages, signal: AbortSignal): Promise<void> {
+/**
+ * Copies the entries that are still needed into the empty pages `fresh`, which then replace the ledger's pages. An entry's
+ * time is an upper bound, so the movable entries get at least the time of their correction, `correctedAtMs`.
+ */
+export async function rewrite(
+  state: NumberingState,
+  gone: Position,
+  fresh: Pages,
+  signal: AbortSignal,
+  correctedAtMs = 0,
+): Promise<void> {
   const { pages, numbered } = state;
+  const { from = 0, to = 0 } = state.movable ?? {};
   const start = sequenceOf(state.starts);
   const dropped = new Position(numbered.incarnations);
   const spans = new Spans();
@@ -57,7 +67,7 @@ export async function rewrite(state: NumberingState, gone: Position, fresh: Page
     while (reader.next()) {
       if (reader.sequence < start) continue;
       if (isIn(gone, reader)) spans.add(reader.author, reader.first, reader.first + reader.count - 1);
-      else fresh.copy(reader);
+      else fresh.copy(reader, reader.sequence >= from && reader.sequence < to ? correctedAtMs : 0);
     }
     spans.apply(dropped, "add");
   };

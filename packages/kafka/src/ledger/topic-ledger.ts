@@ -204,6 +204,15 @@ export class TopicLedger extends LedgerView implements Ledger, LogFollower {
     });
   }
 
+  override async firstAtTime(...search: Parameters<Ledger["firstAtTime"]>): Promise<number | undefined> {
+    const { stamps } = this.context.topic;
+    await stamps?.settled();
+    const { movable } = this.state;
+    if (movable !== undefined && movable.correctedAtMs !== stamps?.correctedAtMs)
+      await this.#shrinking.request().catch((error) => Promise.reject(this.errorOf(error)));
+    return super.firstAtTime(...search);
+  }
+
   #shrinkSoon(): void {
     if (this.isClosed) return;
     this.#shrinking.request().catch((error) => this.isClosed || this.#onFailed(error));
@@ -223,15 +232,20 @@ export class TopicLedger extends LedgerView implements Ledger, LogFollower {
   async #shrink(): Promise<void> {
     const { context, state } = this;
     const gone = await this.#moveStarts();
-    if (await needsRewrite(state, gone)) {
+    const { movable } = state;
+    const { mayCorrect, correctedAtMs } = context.topic.stamps ?? {};
+    const isCorrected = movable !== undefined && movable.correctedAtMs !== correctedAtMs;
+    if (isCorrected || (await needsRewrite(state, gone))) {
       const fresh = emptyPages(context, this.partitions);
       this.#hasOldPages = true;
       try {
-        await rewrite(state, gone, fresh, this.#stop.signal);
+        await rewrite(state, gone, fresh, this.#stop.signal, isCorrected ? correctedAtMs : 0);
       } finally {
         if (state.pages !== fresh) await context.topic.folder.remove(fresh.fileName).catch(() => {});
       }
     }
+    if (movable !== undefined && movable === state.movable && !this.isClosed)
+      state.movable = mayCorrect ? { ...movable, correctedAtMs } : undefined;
     // An event may have come back while it was being taken out.
     this.#catchUp.review();
     await this.#removeOldPages();

@@ -5,11 +5,13 @@
  * The object is a view of one open replica, holds nothing itself, and needs no `close`.
  */
 import { type Folder, type Log, Position } from "@meshwork/log";
+import type { OwnStamps } from "../../time/own-stamps.js";
 import type { Replica } from "./replica.js";
 
 export interface FollowedLog {
   readonly log: Log;
   readonly folder: Folder;
+  readonly stamps: Pick<OwnStamps, "mayCorrect" | "correctedAtMs" | "settled"> | undefined;
   isKept(): boolean;
   isCompacted(): boolean;
   /** Whether the archive may have old events of which the log does not know yet. */
@@ -19,10 +21,11 @@ export interface FollowedLog {
 }
 
 export function followedLogOf(replica: Replica, folder: Folder): FollowedLog {
-  const { log, archive } = replica;
+  const { log, archive, stamps } = replica;
   return {
     log,
     folder,
+    stamps,
     isKept: () => replica.limits !== undefined,
     isCompacted: () => replica.limits?.compact === true,
     isBehindArchive: () => archive?.isBehind === true,
