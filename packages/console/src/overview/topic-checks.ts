@@ -68,7 +68,7 @@ export class TopicChecks {
 }
 
 function resultOf(answer: Completeness) {
-  const { isComplete, isLost, writers, complete, missing, missingKeepers, losses } = answer;
+  const { isComplete, isLost, writers, complete, missing, missingKeepers, losses, undated = [] } = answer;
   const unknown = { label: null, lastContactMs: null, events: null, deliveredUntilMs: null };
   const keepers = keepersBeside(missing, missingKeepers);
   const awaited = [
@@ -80,6 +80,7 @@ function resultOf(answer: Completeness) {
     notCounted: notCountedIn(answer)
       .slice(0, MAX_LISTED)
       .map(({ name }) => name),
+    undated: undated.slice(0, MAX_LISTED).map(({ name, events }) => ({ name, events })),
     waitsFor: awaited.slice(0, MAX_LISTED).map(({ name, label, reason, lastContactMs, events, deliveredUntilMs }) => {
       return { name, label, reason, lastContactMs, events, deliveredUntilMs };
     }),

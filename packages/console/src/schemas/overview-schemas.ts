@@ -121,6 +121,8 @@ export const TopicCheck = z
         waitsFor: z.array(AwaitedSite.extend({ deliveredUntilMs: unknownOr(z.number()) }).openapi("MissingSite")),
         /** The names of up to 100 offline sites for which the topic does not wait, although they may have events. */
         notCounted: z.array(z.string()),
+        /** Up to 100 sites with events whose true time is unknown. A read by time may miss these events. */
+        undated: z.array(z.object({ name: z.string(), events: count })),
         /** Up to 100 losses, like `EventLoss` of the library, with the names of the nodes. */
         losses: z.array(
           z.object({

@@ -103,11 +103,14 @@ test("a rewind warns of a time in the future, and of a reader that may run", asy
   expect(await warnings("reader", 0)).toEqual(["done", "reader-may-run"]);
 });
 
-test("a complete topic names the offline sites that were not counted", async () => {
+test("a complete topic names the offline sites that were not counted, and the sites with undated events", async () => {
+  const undated = [{ name: paris.name, events: 20 }];
   const lists = { missing: [], missingKeepers: [], losses: [], absentKeepers: [siteOf(1)], absentSites: [paris] };
-  const node = { sites: { completeness: async () => ({ isComplete: true, writers: 1, complete: 1, ...lists }) } };
+  const node = {
+    sites: { completeness: async () => ({ isComplete: true, writers: 1, complete: 1, undated, ...lists }) },
+  };
   const { result } = await new TopicChecks({ node, clock, rosters: { size: 0 } } as never).of({ ...SALES, until: 1 });
-  expect(result).toMatchObject({ isComplete: true, notCounted: [paris.name, siteOf(1).name] });
+  expect(result).toMatchObject({ isComplete: true, undated, notCounted: [paris.name, siteOf(1).name] });
 });
 
 /** Returns the details of a site that reports two waiting events of `topic`. No keeper answers about the site. */

@@ -86,6 +86,15 @@ export function TopicCheckPane({ topic: { mesh, topic } }: { readonly topic: Top
           <NodeNames names={result.notCounted} />.
         </p>
       )}
+      {result?.undated.slice(0, FIRST_SHOWN).map(({ name, events }) => (
+        <p key={name}>
+          <NodeName name={name} /> wrote {countedText(events, "event")} while its clock was wrong, which a read by time
+          may miss.
+        </p>
+      ))}
+      {result !== null && result.undated.length > FIRST_SHOWN && (
+        <p className="muted">Further sites have such events.</p>
+      )}
       {result?.losses.slice(0, FIRST_SHOWN).map((loss) => (
         <Loss key={`${loss.writer} ${loss.state} ${loss.fromMs}`} loss={loss} nowMs={nowMs} />
       ))}
