@@ -9,7 +9,7 @@
  * limits.
  */
 
-import { MeshError, type Shares, sleep } from "@meshwork/base";
+import { MeshError, Serial, type Shares, sleep } from "@meshwork/base";
 import { type HostClock, isExpired, Queue, type ReadEvent, type Topic } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
 import { writerOfId } from "@meshwork/protocol";
@@ -98,6 +98,9 @@ export class Dispatcher {
       pull: () => this.#pull(),
       announce: (message) => this.announce(message),
     });
+    const corrections = new Serial(() => this.retained.takeCorrection());
+    const onCorrected = () => corrections.request().catch((error) => signal.aborted || onError(error));
+    for (const each of [topic, retainedTopic]) signal.addEventListener("abort", each.onTimesCorrected(onCorrected));
     this.catchUps = new CatchUps({
       ...{ topic, clock, signal, onError },
       followed: () => this.feed.position,

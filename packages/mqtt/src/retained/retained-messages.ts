@@ -97,6 +97,14 @@ export class RetainedMessages {
     return this.#values.start();
   }
 
+  /** Call this when the node has corrected the times of the hub's events. */
+  async takeCorrection(): Promise<void> {
+    const { changes } = this;
+    await this.writes.flushCorrected();
+    await this.#options.topic.timesSettled();
+    await this.#values.readAgain(changes, (topic, value) => this.#announce(topic, value));
+  }
+
   /** Forgets all retained messages. Call this when a rule has deleted the hub's topic. */
   clear(): void {
     this.#values.clear();

@@ -6,6 +6,7 @@
  * unwritten change for each MQTT topic.
  */
 import type { HostClock } from "@meshwork/events";
+import { movedChangeTime } from "@meshwork/protocol";
 import type { HubProblems } from "../hub-problems.js";
 import type { StoredValues, Value } from "../topics/stored-values.js";
 
@@ -13,12 +14,15 @@ import type { StoredValues, Value } from "../topics/stored-values.js";
 const LAZY_MS = 30_000;
 /** A change that the disk has refused is written again after this time. */
 const RETRY_MS = 3_000;
+const LEAST_STEP_MS = 1_000;
 
 export class ValueWrites {
   readonly #clock: HostClock;
   readonly #values: Pick<StoredValues, "write" | "written">;
   readonly #problems: HubProblems;
   #unwritten = new Map<string, Value>();
+  /** The wall time minus the monotonic time at which each unwritten value was added. */
+  readonly #bases = new WeakMap<Value, number>();
   #cancelTimer: (() => void) | undefined;
   #isDue = false;
   #isFailing = false;
@@ -36,6 +40,7 @@ export class ValueWrites {
 
   add(topic: string, value: Value, isUrgent: boolean): void {
     if ((this.#unwritten.get(topic)?.changedAtMs ?? 0) <= value.changedAtMs) this.#unwritten.set(topic, value);
+    if (!this.#bases.has(value)) this.#bases.set(value, this.#clock.wallMs() - this.#clock.nowMs());
     if (isUrgent) this.hurry();
     else if (!this.#isStopping)
       this.#cancelTimer ??= this.#clock.inBackground(this.#isFailing ? RETRY_MS : LAZY_MS, () => this.#write());
@@ -55,6 +60,18 @@ export class ValueWrites {
   /** Forgets the changes that are not written yet. Call this when a rule has deleted the hub's topic. */
   clear(): void {
     this.#unwritten.clear();
+  }
+
+  /** Moves the times of the unwritten values by the clock's steps, as the node has done with its stored events. */
+  flushCorrected(): Promise<void> {
+    const nowMs = this.#clock.wallMs();
+    for (const [topic, value] of this.#unwritten) {
+      const byMs = Math.round(nowMs - this.#clock.nowMs() - this.#bases.get(value)!);
+      if (Math.abs(byMs) < LEAST_STEP_MS) continue;
+      const changedAtMs = movedChangeTime(value.changedAtMs, nowMs - byMs, byMs);
+      this.#unwritten.set(topic, { ...value, changedAtMs, expiresAtMs: value.expiresAtMs && value.expiresAtMs + byMs });
+    }
+    return this.flush();
   }
 
   #stopTimer(): void {

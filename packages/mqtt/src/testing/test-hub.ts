@@ -86,6 +86,8 @@ export class TestHub<Node extends { readonly id: string; readonly name: string }
         mayRegainOwnEvents: () => real.mayRegainOwnEvents(),
         lastAbsentOwnEvent: (last) => real.lastAbsentOwnEvent(last),
         onOwnEventsRestored: (listener) => real.onOwnEventsRestored(listener),
+        onTimesCorrected: (listener) => real.onTimesCorrected(listener),
+        timesSettled: () => real.timesSettled(),
       };
     };
     const { groups, removals, retentionClock, shares } = events;

@@ -19,7 +19,7 @@ import {
   WITHOUT_COPIES,
 } from "@meshwork/events";
 import type { Appended, Position } from "@meshwork/log";
-import { MAX_TIME_MS } from "@meshwork/protocol";
+import { isLaterChange, MAX_TIME_MS } from "@meshwork/protocol";
 import { appendParts } from "./large-events.js";
 import { LargeValues } from "./large-values.js";
 
@@ -160,13 +160,34 @@ export class StoredValues {
    * Reads the topic's stored events and applies them in memory. Resolves with the position after the last event that
    * was read, or with undefined if there was no event.
    */
-  async #catchUp(query: ReadQuery): Promise<Position | undefined> {
+  async #catchUp(query: ReadQuery, take?: StoredValuesOptions["onChange"]): Promise<Position | undefined> {
     let last: ReadEvent | undefined;
     for await (const events of this.#options.topic.read({ ...this.#query, ...query })) {
-      this.#takeAll(events);
+      this.#takeAll(events, take);
       last = events.at(-1);
     }
     return last?.reached;
+  }
+
+  /**
+   * Takes over the corrected times of this node's values. Either side of an earlier conflict may win now, so
+   * `onCandidate` gets the stored changes of these keys again. The first `changes` changes must be on the disk.
+   */
+  async readAgain(changes: number, onCandidate: (key: string, value: Value) => void): Promise<void> {
+    const isOwn = ({ id }: Value) => id.startsWith(`${this.#options.self}/`);
+    const [own, others] = [new Map<string, Value>(), new Map<string, Value>()];
+    await this.#catchUp({ from: "disk" }, (key, value) => {
+      if (!this.lastOf(key) || !(isOwn(value) || !others.has(key) || isLaterChange(value, others.get(key)!))) return;
+      (isOwn(value) ? own : others).set(key, { ...value, body: value.body && unshared(value.body) });
+    });
+    for (const [key, value] of own) {
+      const [known, other] = [this.lastOf(key), others.get(key)];
+      if (known !== undefined && isOwn(known)) {
+        if (known.order > changes) continue;
+        Object.assign(known, { changedAtMs: value.changedAtMs, expiresAtMs: value.expiresAtMs });
+      }
+      onCandidate(key, other !== undefined && isLaterChange(other, value) ? other : value);
+    }
   }
 
   #takeAll(
