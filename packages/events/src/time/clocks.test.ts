@@ -106,6 +106,19 @@ describe.each([
     expect([errors(...nodes), problemsOf(...nodes)]).toEqual([[86_400, 86_400, 86_400], []]);
   });
 
+  scenario("a keeper's only site holds it against a jump back or far ahead", async ({ boot, errors, setClocks }) => {
+    const nodes = [await boot("office", 0, OFFICE), await boot("till", 0, SITE)];
+    for (const errorMs of [365 * DAY_MS, -HOUR_MS]) {
+      await setClocks(errorMs, nodes[0]!);
+      expect([errors(...nodes), problemsOf(...nodes)]).toEqual([[0, 0], ["office clock-differs"]]);
+    }
+    await setClocks(-HOUR_MS, ...nodes);
+    expect([errors(...nodes), problemsOf(...nodes)]).toEqual([[-3_600, -3_600], []]);
+    // Both clocks are now behind, as after a power cut, and the keeper's time server answers.
+    await setClocks(0, nodes[0]!);
+    expect(errors(nodes[0]!)).toEqual([0]);
+  });
+
   scenario("one site does not outvote its keeper, however often it starts", async ({ boot, errors }) => {
     const office = await boot("office", 0, OFFICE);
     for (const name of ["a", "b", "b"]) await (await boot(name, DAY_MS, SITE)).close();

@@ -5,6 +5,8 @@
  * 2. A site that has agreed, and then boots with an earlier time, keeps its vote. A regional power cut therefore does
  *    not outvote a keeper that has run on.
  * 3. A node whose time may depend on an outdated answer is told to compare again.
+ * 4. After a jump of the keeper's clock, the time that the keeper has carried on is a second vote beside its only site.
+ *    That does not hold for a short jump forward, by which a time server may end a power cut that has hit both.
  *
  * `Clocks` owns this object. Above `SITE_LIMITS.sites` nodes, it forgets the node that has asked least recently.
  */
@@ -18,6 +20,7 @@ import { CLOSE_MS, isPlausible } from "./mesh-clock.js";
 /** With more nodes than this, one vote matters little, and the votes are counted only at each tick. */
 const FEW_NODES = 100;
 const PARALLEL_CALLS = 16;
+const SHORT_JUMP_MS = 7 * 86_400_000;
 
 type Standing = "invalid" | "alone" | "supported";
 
@@ -108,6 +111,9 @@ export class SiteClocks {
     const votesMs: number[] = [];
     for (const [id, { voteMs }] of this.#clocks)
       if (voteMs !== undefined && (id === asker || this.aheadMsOf(id) !== undefined)) votesMs.push(voteMs);
+    const carriedMs = this.#isFollowing() ? 0 : this.#host.time.correctionMs;
+    if (votesMs.length === 1 && !agrees(carriedMs) && (carriedMs > 0 || carriedMs < -SHORT_JUMP_MS))
+      votesMs.push(carriedMs);
     return tallyOf(votesMs);
   }
 
