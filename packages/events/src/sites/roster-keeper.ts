@@ -13,6 +13,7 @@ import type { Topics } from "../topics/topics.js";
 import { CaughtUp } from "./caught-up.js";
 import { applyChange } from "./changes.js";
 import { completenessOf, type RosterParts } from "./completeness.js";
+import { FutureMarks } from "./future-marks.js";
 import type { SiteChange, SitesRequest } from "./requests.js";
 import { RosterAge } from "./roster-age.js";
 import { RosterStore } from "./roster-store.js";
@@ -47,6 +48,7 @@ export class RosterKeeper {
   readonly #parts: RosterParts;
   readonly #rounds: Rounds;
   readonly #age: RosterAge;
+  readonly #futureMarks: FutureMarks;
   readonly #stops: (() => void)[];
   #cancelUrgent: (() => void) | undefined;
   #isTicking = false;
@@ -65,11 +67,16 @@ export class RosterKeeper {
   }
 
   private constructor(parts: RosterParts, age: RosterAge) {
-    const { clock, members, self } = parts.topics.host;
+    const { clock, members, self, time } = parts.topics.host;
     this.#parts = parts;
     this.#age = age;
     this.#rounds = new Rounds(parts);
-    this.#stops = [members.onChange((change) => this.#apply(change)), every(clock, TICK_MS, () => void this.#tick())];
+    this.#futureMarks = new FutureMarks(parts.topics, parts.store);
+    this.#stops = [
+      time.onChange((stepMs) => this.#onStep(stepMs)),
+      members.onChange((change) => this.#apply(change)),
+      every(clock, TICK_MS, () => void this.#tick()),
+    ];
     for (const { id } of members.entries(self.mesh)) this.#rounds.returned(id);
     this.#storeUrgentSoon();
     parts.signal.addEventListener("abort", () => {
@@ -81,7 +88,12 @@ export class RosterKeeper {
   sizes(): Record<string, number> {
     const { store, witness, watermarks } = this.#parts;
     const { sites, bytes } = store.roster;
-    return { rosterSites: sites.size, rosterBytes: bytes, rosterChanges: witness.size, ...watermarks.sizes() };
+    return {
+      rosterSites: sites.size,
+      rosterBytes: bytes,
+      rosterChanges: witness.size + this.#futureMarks.size,
+      ...watermarks.sizes(),
+    };
   }
 
   isRetired(id: string): boolean {
@@ -98,6 +110,10 @@ export class RosterKeeper {
     if (kind !== "joined" && !hasRestarted) return;
     this.#rounds.returned(entry.id);
     this.#parts.caughtUp.forget(entry.id);
+  }
+
+  #onStep(stepMs: number): void {
+    this.#futureMarks.onStep(stepMs);
   }
 
   #checkKeepers(): void {
@@ -130,6 +146,7 @@ export class RosterKeeper {
         if (witness.isFull) witness.count();
         await witness.storeDue();
       }
+      await this.#futureMarks.storeDue();
       await watermarks.settleAll();
     } catch {
       // Ignore the error. `RosterStore` has already reported a failed write, and a later tick retries it.

@@ -133,6 +133,8 @@ export class Witness {
     const nowMs = this.#nowMs();
     if (nowMs - this.#tickedMs > SLEEP_MS) this.#sleep = { fromMs: this.#tickedMs, toMs: nowMs };
     if (nowMs - this.#tickedMs > STALL_MS) this.#onCutOff();
+    // The next heartbeat corrects the times that now lie in the future.
+    if (nowMs < this.#tickedMs - MAX_AHEAD_MS) this.#heartbeatAtMs = Number.NEGATIVE_INFINITY;
     this.#tickedMs = nowMs;
   }
 
@@ -417,8 +419,10 @@ export class Witness {
       if (known === undefined) continue;
       const isGone = known.state === "present" && this.#host.members.byId(known.id) === undefined;
       const lastMs = isGone ? Math.max(known.lastMs, heartbeatMs) : known.lastMs;
-      if (!isGone && Math.max(known.firstMs, lastMs) <= nowMs + MAX_AHEAD_MS) continue;
-      const times = { firstMs: Math.min(known.firstMs, nowMs), lastMs: Math.min(lastMs, nowMs) };
+      const isAhead = known.state === "present" && known.cameMs > nowMs + MAX_AHEAD_MS;
+      const cameMs = isAhead && this.#retiredMsOf(site) < nowMs ? nowMs : known.cameMs;
+      if (!isGone && cameMs === known.cameMs && Math.max(known.firstMs, lastMs) <= nowMs + MAX_AHEAD_MS) continue;
+      const times = { firstMs: Math.min(known.firstMs, nowMs), cameMs, lastMs: Math.min(lastMs, nowMs) };
       this.#note(site, { ...known, ...times, ...(isGone && { state: "away" }) });
     }
   }
