@@ -99,7 +99,11 @@ export class Dispatcher {
       announce: (message) => this.announce(message),
     });
     const corrections = new Serial(() => this.retained.takeCorrection());
-    const onCorrected = () => corrections.request().catch((error) => signal.aborted || onError(error));
+    const onCorrected = () => {
+      // The sessions read these messages from the log again, which has their true lifetimes.
+      for (const clientId of this.mailboxes.clientIds) this.mailboxes.remove(clientId);
+      corrections.request().catch((error) => signal.aborted || onError(error));
+    };
     for (const each of [topic, retainedTopic]) signal.addEventListener("abort", each.onTimesCorrected(onCorrected));
     this.catchUps = new CatchUps({
       ...{ topic, clock, signal, onError },

@@ -18,6 +18,7 @@ describe.each([0, 1] as const)("with QoS %i", (qos) => {
       const { mesh, sleep } = hubs;
       mesh.start("office", { keep: ["mesh.sites"] });
       const central = await hubs.start();
+      mesh.boot("shop");
       const starting = hubs.start({ clockErrorMs }, "shop");
       mesh.split("shop");
       const shop = await starting;
@@ -38,4 +39,18 @@ describe.each([0, 1] as const)("with QoS %i", (qos) => {
         expect(view(), `view ${at}`).toEqual({ tea: "late", milk: "late", door: "early" });
     },
   );
+});
+
+test("a message that waits for a sleeping device does not expire by the correction", async () => {
+  const hub = await hubs.start({ clockErrorMs: -43_200_000 });
+  const lamp = await hub.connect({ clientId: "lamp" });
+  await lamp.subscribe("#");
+  await lamp.disconnect();
+  const desk = await hub.connect({ clientId: "desk" });
+  await desk.publishAndWait("lamp", "on", { properties: { messageExpiryInterval: 3_600 } });
+  hubs.mesh.start("office", { keep: ["mesh.sites"] });
+  await hubs.sleep(20_000);
+  const woken = await hub.connect({ clientId: "lamp" });
+  await hubs.sleep(5_000);
+  expect(woken.got).toEqual(["lamp on"]);
 });
