@@ -9,6 +9,7 @@ import { every, isNodeId, type Share } from "@meshwork/base";
 import { writerOf } from "@meshwork/log";
 import { type DirectoryChange, SITES_TOPIC } from "@meshwork/protocol";
 import type { Site, SiteList } from "../api/site-types.js";
+import { CLOSE_MS } from "../time/mesh-clock.js";
 import type { Topics } from "../topics/topics.js";
 import { CaughtUp } from "./caught-up.js";
 import { applyChange } from "./changes.js";
@@ -114,6 +115,7 @@ export class RosterKeeper {
 
   #onStep(stepMs: number): void {
     this.#futureMarks.onStep(stepMs);
+    if (stepMs < -CLOSE_MS) this.#parts.watermarks.forgetFuture();
   }
 
   #checkKeepers(): void {

@@ -151,6 +151,18 @@ export class Watermarks {
     this.#emptyCount -= size;
   }
 
+  /** Call this when the time is set back. The writers whose answers now lie in the future are asked again. */
+  forgetFuture(): void {
+    const nowMs = this.#topics.host.clock.wallMs();
+    this.#empty.clear();
+    this.#emptyCount = 0;
+    for (const [key, heard] of this.#heard) {
+      if (Math.max(heard.latest?.askedMs ?? 0, heard.failure?.askedMs ?? 0) <= nowMs) continue;
+      this.#setWaiting(heard, []);
+      this.#heard.delete(key);
+    }
+  }
+
   #isAhead({ untilMs }: { readonly untilMs: number }): boolean {
     return untilMs > this.#topics.host.clock.wallMs() + MAX_AHEAD_MS;
   }
