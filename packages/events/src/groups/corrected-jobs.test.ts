@@ -35,7 +35,7 @@ describe.each(["*", "mesh.sites"])("the office keeps %s", (officeKeeps) => {
   );
 });
 
-test("waiting jobs do not expire by the correction", () =>
+test.each(["keeper", "time server"])("waiting jobs do not expire if the %s answers first", (first) =>
   VirtualMesh.test(async (mesh) => {
     const hub = await offlineHub(mesh, -12 * HOUR, "mesh.sites");
     const ran: string[] = [];
@@ -44,10 +44,14 @@ test("waiting jobs do not expire by the correction", () =>
       ran.push(job.text());
     });
     for (const name of "abcdef") await hub.append("jobs", name, { key: "oven", expiresMs: HOUR });
+    await hub.append("jobs", "g", { delayMs: 3 * MINUTE, expiresMs: HOUR });
+    if (first === "time server") mesh.machine("hub").clockErrorMs = 0;
+    await mesh.sleep(25_000);
     mesh.heal();
-    await mesh.sleep(3 * MINUTE);
-    expect(ran.join("")).toBe("abcdef");
-  }));
+    await mesh.sleep(4 * MINUTE);
+    expect(ran.join("")).toBe("abcdefg");
+  }),
+);
 
 test("jobs keep their times and are counted if too many finished jobs lie between waiting jobs", () =>
   VirtualMesh.test(async (mesh) => {

@@ -184,7 +184,8 @@ export class GroupLeader {
   }
 
   #isExpired({ expiresAtMs }: LeaderJob): boolean {
-    return expiresAtMs !== undefined && expiresAtMs <= this.#options.clock.wallMs();
+    // This reading of the clock can reveal a jump, which ends the leader.
+    return expiresAtMs !== undefined && expiresAtMs <= this.#options.clock.wallMs() && !this.isOver;
   }
 
   #due(ids: readonly string[]): void {

@@ -30,6 +30,8 @@ const MAX_IDLE = 8;
 const SETTLE_MS = 1_000;
 /** If a keeper cannot store a group's state, it lets other keepers lead all groups for this long. */
 const STEP_BACK_MS = 60_000;
+/** When an uplink returns, the time server often answers before the keeper. Groups then wait this long for the keeper. */
+const CORRECTION_MS = 60_000;
 const DISK_ERRORS: readonly string[] = ["MESH_E_DATA_DIR", "MESH_E_TOPIC_FULL"];
 
 interface Led {
@@ -52,6 +54,7 @@ export class GroupLeaders {
   readonly #stops: readonly (() => void)[];
   readonly #startedAtMs: number;
   #cancelReturn = () => {};
+  #jumpedAtMs = Number.NEGATIVE_INFINITY;
   #isClosing = false;
 
   constructor(topics: Topics, goodbyes: Goodbyes) {
@@ -63,7 +66,9 @@ export class GroupLeaders {
       host.members.onChange((change) => this.#membersChanged(change)),
       // Between a step and the correction of the jobs, a leader would let jobs expire or run early.
       host.time.onChange((stepMs) => {
-        if (stepMs !== 0 && host.time.isConfirmed) this.#readAgain((key) => replicas.ready(key)?.stamps?.mayCorrect);
+        if (stepMs > CORRECTION_MS && topics.clocks.awaitsKeeper) this.#jumpedAtMs = host.clock.nowMs();
+        else if (stepMs === 0 || !host.time.isConfirmed) return;
+        this.#readAgain((key) => replicas.ready(key)?.stamps?.mayCorrect);
       }),
       replicas.onTimesCorrected((corrected) => this.#readAgain((key) => key === corrected)),
     ];
@@ -155,6 +160,9 @@ export class GroupLeaders {
     const name = `${key} ${isAlone ? "alone " : ""}${group}`;
     const known = this.#led.get(name);
     if (known !== undefined) return known;
+    const hasJumped = clock.nowMs() - this.#jumpedAtMs < CORRECTION_MS && topics.clocks.awaitsKeeper;
+    if (hasJumped && !isAlone && topics.replicas.ready(key)?.stamps?.mayCorrect)
+      throw new MeshError("MESH_E_REFUSED", "this keeper's clock has just been set");
     const share = topics.host.shares.open(user);
     share.hold("groups");
     const source = new (isAlone ? LeaseSource : TopicSource)({

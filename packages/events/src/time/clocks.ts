@@ -76,6 +76,11 @@ export class Clocks {
     });
   }
 
+  /** Whether a keeper of the roster has told this node the time before, and has yet to do so in this boot. */
+  get awaitsKeeper(): boolean {
+    return this.#facts.knowsRoster && !this.#host.time.isConfirmed;
+  }
+
   get #isKeeper(): boolean {
     const own = this.#host.members.byId(this.#host.self.id);
     return own !== undefined && keepsForOthers(own);
