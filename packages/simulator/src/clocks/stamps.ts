@@ -67,7 +67,7 @@ async function judgeUndated(world: ClockWorld, sales: readonly Stamped[]): Promi
     });
     const owed = wrong.filter((sale) => world.cases.excuseOf(COUNTED, caseOf(sale)) === undefined);
     for (const sale of wrong)
-      if (world.cases.violates(COUNTED, caseOf(sale), count < owed.length))
+      if (world.cases.violates(COUNTED, caseOf(sale), count < (owed.includes(sale) ? owed : wrong).length))
         world.find("time/uncounted", `${name} has ${count} undated events, but ${owed.map(({ serial }) => serial)}`);
     if (
       count > 0 &&
