@@ -12,7 +12,11 @@ const covers = (position: Position | undefined, { node, incarnation, n }: EventI
 export const holdingsIn = (position: Position | undefined, events: readonly EventId[]): string =>
   events.map((event) => (covers(position, event) ? HOLDING.held : HOLDING.unsure)).join("");
 
-export async function holdingsOf({ log, archive }: Replica, events: readonly EventId[], share: Share): Promise<string> {
+export async function holdingsOf(
+  { log, archive, replicator }: Replica,
+  events: readonly EventId[],
+  share: Share,
+): Promise<string> {
   await log.integrity.countLosses();
   // An event that waits for the disk is not lacking.
   await log.flush();
@@ -25,6 +29,7 @@ export async function holdingsOf({ log, archive }: Replica, events: readonly Eve
     // A log counts an accepted loss as deleted, but the device's copy can still replace the event.
     if (covers(accepted, event)) return HOLDING.lacking;
     if (covers(log.deleted, event) || covers(reclaimed, event)) return HOLDING.deleted;
+    if (replicator.losses.isRepairing && covers(log.missing, event)) return HOLDING.unsure;
     // A log that has adopted the deletions of another keeper may not know the incarnations of the deleted events.
     const writer = writerOf(event.node);
     const mayBeDeleted = log.deleted.endsOf(writer).some(({ n }) => n >= event.n) && !log.deleted.isClear(writer);

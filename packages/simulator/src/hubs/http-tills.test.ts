@@ -207,12 +207,15 @@ test("a sale that retention has deleted is kept", () =>
     },
   ));
 
-test("a sale that the disk has damaged is absent, and its repeat is stored", () =>
+test("a sale that the disk has damaged is absent once the repair has failed, and its repeat is stored", () =>
   withChain({ shop: KEEPER }, async (chain, mesh) => {
     const id = await chain.sell("shop", "damaged");
     await damageText(mesh, "shop", "sales", "damaged");
     await chain.sell("shop", "intact");
-    await chain.ports.shop!.send({ method: "GET", url: "/topics/sales?live=0" }).body();
+    chain.ports.shop!.send({ method: "GET", url: "/topics/sales?live=0" });
+    await mesh.until(async () => (await chain.node("shop").events.topic("sales").missing()).count > 0);
+    expect(await chain.receipts("shop", [id])).toEqual(["unknown"]);
+    await mesh.sleep(10_000);
     expect(await chain.receipts("shop", [id])).toEqual(["absent"]);
     expect(await chain.receipts("shop", [await chain.sell("shop", "damaged")])).toEqual(["kept"]);
   }));
