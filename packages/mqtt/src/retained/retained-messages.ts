@@ -158,13 +158,22 @@ export class RetainedMessages {
    * A will message is an exception. Its client may have moved to another hub and published a retained message there,
    * which the will must not override. So pass `heardAtMs`, the time at which this hub last heard from the client, and
    * the will gets that timestamp. If this hub itself has changed the topic since then, the will is dated just after
-   * that change.
+   * that change. The same holds for a value from the future that this hub had before `heardAtMs`.
    */
   begin(topic: string, heardAtMs?: number): number {
     const { self, clock } = this.#options;
-    const known = [this.#values.lastOf(topic), this.early.get(topic)];
+    const last = this.#values.lastOf(topic);
+    const known = [last, this.early.get(topic)];
     const beaten = known.filter((value) => heardAtMs === undefined || value?.id.startsWith(`${self}/`));
-    const lastMs = Math.max(this.#begun.get(topic) ?? 0, ...beaten.map((value) => value?.changedAtMs ?? 0));
+    const isFromFuture =
+      last?.takenAtMs !== undefined &&
+      last.takenAtMs <= (heardAtMs ?? Number.POSITIVE_INFINITY) &&
+      last.changedAtMs > clock.wallMs();
+    // After another hub's value, a message skips a millisecond, so that it wins over a will of that hub.
+    const futureMs = isFromFuture
+      ? last.changedAtMs + Number(heardAtMs === undefined && !this.isChangedHere(topic))
+      : 0;
+    const lastMs = Math.max(this.#begun.get(topic) ?? 0, futureMs, ...beaten.map((value) => value?.changedAtMs ?? 0));
     const changedAtMs = Math.min(MAX_TIME_MS, Math.max(heardAtMs ?? clock.wallMs(), lastMs + 1));
     this.#begun.set(topic, changedAtMs);
     return changedAtMs;

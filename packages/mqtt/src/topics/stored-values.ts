@@ -27,6 +27,8 @@ const MAX_KEYS = 200_000;
 const MAX_BYTES = 256 * 2 ** 20;
 /** An entry takes this many bytes besides its key, body and headers. */
 const ENTRY_BYTES = 200;
+/** The times of two nodes with the mesh's time differ by less than this. */
+const AHEAD_MS = 10_000;
 const RETURN_MS = 5_000;
 /**
  * A sweep removes deletions and expired values from memory. The minimum pause after a sweep is the sweep's duration
@@ -46,7 +48,11 @@ export interface Value {
 }
 
 /** The store numbers the changes as it applies them. `order` is the number of the change that has set this value. */
-type TakenValue = Value & { readonly order: number };
+type TakenValue = Value & {
+  readonly order: number;
+  /** If a wrong clock has dated the value in the future, this is the time at which the store applied it. */
+  readonly takenAtMs: number | undefined;
+};
 
 export interface Owners {
   /** Returns the MQTT user that a value is charged to, or undefined if the value belongs to the hub itself. */
@@ -289,7 +295,9 @@ export class StoredValues {
     if (value.changedAtMs <= MAX_TIME_MS) this.#latestMs = Math.max(this.#latestMs, value.changedAtMs);
     // Copy the fields one by one. With `...value`, V8 would give each entry its own hidden class.
     const { body, headers, expiresAtMs, changedAtMs, id } = value;
-    const taken = { body: body && unshared(body), headers, expiresAtMs, changedAtMs, id, order: ++this.changes };
+    const nowMs = this.#options.clock.wallMs();
+    const [order, takenAtMs] = [++this.changes, changedAtMs > nowMs + AHEAD_MS ? nowMs : undefined];
+    const taken = { body: body && unshared(body), headers, expiresAtMs, changedAtMs, id, order, takenAtMs };
     const outcome = this.#latest.apply(key, taken, () => this.#hasRoom(key, value));
     return outcome === "no-room" ? undefined : this.lastOf(key);
   }
