@@ -107,6 +107,13 @@ module.exports = {
       to: { pathNot: "^packages/console/src/client/", dependencyTypesNot: ["type-only"] },
     },
     {
+      name: "page-client-imports-nothing",
+      comment: "meshwork/client is one small file for browsers",
+      severity: "error",
+      from: { path: "^packages/meshwork/src/client[/.]", pathNot: "\\.test\\.ts$" },
+      to: { pathNot: "^packages/meshwork/src/client/" },
+    },
+    {
       name: "dashboard-takes-no-node-api",
       comment: "the dashboard may import only the part of packages/node that runs in a browser",
       severity: "error",

@@ -141,7 +141,7 @@ function bundleInputs() {
 }
 
 function bundleOutputs() {
-  return [...Object.keys(ENTRIES).map((name) => join(bundleDir, `${name}.js`)), START_SCRIPT];
+  return [...[...Object.keys(ENTRIES), "client"].map((name) => join(bundleDir, `${name}.js`)), START_SCRIPT];
 }
 
 async function bundle() {
@@ -184,6 +184,19 @@ async function bundle() {
   }
   markComputedImports(metafile);
   writeNodeScripts(root, metafile);
+  // The client for pages is one file that shares no code with the programs.
+  const client = await build({
+    absWorkingDir: root,
+    entryPoints: ["packages/meshwork/src/client.ts"],
+    outdir: bundleDir,
+    bundle: true,
+    format: "esm",
+    target: "es2022",
+    minify: true,
+    lineLimit: 120,
+    metafile: true,
+  });
+  Object.assign(metafile.outputs, client.metafile.outputs);
   const inputs = Object.keys(metafile.inputs).filter((path) => !path.includes(":") && existsSync(join(root, path)));
   writeFileSync(join(stamps, "bundle.inputs"), JSON.stringify(inputs));
   writeFileSync(join(stamps, "bundle.meta.json"), JSON.stringify(metafile));

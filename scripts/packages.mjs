@@ -36,6 +36,7 @@ const NEEDED = [
   "dist/index.js",
   "dist/index.d.ts",
   "dist/cli.js",
+  "dist/client.js",
   "dist/script-loader.js",
   "dist/scripts/start.js",
   "dist/scripts/start.js.cache",

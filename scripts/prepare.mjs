@@ -40,6 +40,7 @@ async function bundleTypes() {
   const bundle = await rollup({
     input: {
       index: join(source, "dist/index.d.ts"),
+      client: join(source, "dist/client.d.ts"),
       demo: join(source, "dist/demo.d.ts"),
       chaos: join(source, "dist/chaos.d.ts"),
     },
@@ -48,8 +49,9 @@ async function bundleTypes() {
   });
   // The type declarations need two `/// <reference>` lines. The first provides the types for `await using`, which
   // TypeScript's default libraries lack before ES2026. The second provides the types of Node.js, which meshwork's byte
-  // streams use.
-  const banner = `/// <reference lib="esnext.disposable" />\n/// <reference types="node" />`;
+  // streams use. The client gets neither line, because a web page must not see the globals of Node.js.
+  const references = `/// <reference lib="esnext.disposable" />\n/// <reference types="node" />`;
+  const banner = ({ name }) => (name === "client" ? "" : references);
   await bundle.write({ dir: types, chunkFileNames: "shared-[hash].d.ts", banner });
   await bundle.close();
 }

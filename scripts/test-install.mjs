@@ -23,6 +23,7 @@ import { promisify } from "node:util";
 import { build } from "esbuild";
 import { compareExports } from "./lib/declared-values.mjs";
 import { NATIVE_LIBRARY } from "./lib/native-library.mjs";
+import { buildPage, checkServedClient } from "./lib/page-project.mjs";
 import { publishedManifest } from "./lib/published-manifest.mjs";
 import { parseReportFlags, Report } from "./lib/report.mjs";
 import { nodeBinary, OTHER_NODES } from "./lib/suites.mjs";
@@ -171,6 +172,8 @@ async function checkAll(name, directory) {
       run(process.execPath, [tsc, ...options, "typed.mts"], { cwd: directory }),
     );
   }
+  await attempt(`${name}: a page with the client builds under strict TypeScript and Vite`, () => buildPage(directory));
+  await attempt(`${name}: a node serves the client`, () => checkServedClient(directory));
   await attempt(`${name}: mesh manual finds its pages`, () =>
     run("npx", ["--no-install", "mesh", "manual", "configuration"], { cwd: directory }),
   );

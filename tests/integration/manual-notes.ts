@@ -102,6 +102,10 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     before: [CERTIFICATE],
     meanwhile: [[/^mesh send/, until("mesh members | grep -c alive | grep -x 2")]],
   },
+  "docs/how-to/web-pages.md": {
+    before: ["mesh init shop"],
+    skipped: [["needs a browser; tests/browser/client.test.ts makes the same calls", PROGRAM]],
+  },
   "docs/how-to/close-a-mesh.md": {
     skipped: [
       [

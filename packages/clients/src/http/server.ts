@@ -21,6 +21,7 @@ import { parseQuery } from "../query.js";
 import { answer, answerError, answerMalformed, answerSocket, unreadOf } from "./answer.js";
 import { challengeFor, tokenIn } from "./authorization.js";
 import { LONGEST_REQUEST_MS, noRoom, readBody } from "./body.js";
+import { answerScript, asksForScript } from "./client-script.js";
 import { Connections, memoryOf } from "./connections.js";
 import { Guard, PREFLIGHT_HEADERS } from "./guard.js";
 import { listenAt } from "./listen.js";
@@ -166,6 +167,10 @@ export class ClientServer {
       const queryAt = url.indexOf("?");
       const path = queryAt < 0 ? url : url.slice(0, queryAt);
       const queryText = queryAt < 0 ? "" : url.slice(queryAt + 1);
+      if (asksForScript(request, path)) {
+        this.#limitStranger(request);
+        return answerScript(request, response);
+      }
       const client = this.#admit(request, response, queryText);
       if (!this.#rates.take(client.name, performance.now()))
         throw new ClientError("MESH_E_RATE_LIMITED", `more than ${REQUESTS_PER_SECOND} requests a second`);
@@ -306,10 +311,14 @@ export class ClientServer {
   #clientOf(request: IncomingMessage, queryText: string): Client {
     const client = this.#holderOf(request, queryText);
     if (client !== undefined && this.#options.clients.isValid(client)) return client;
-    if (!this.#refusals.take(clientOfAddress(request.socket.remoteAddress), performance.now()))
-      throw new ClientError("MESH_E_RATE_LIMITED", "too many requests without a valid token");
+    this.#limitStranger(request);
     const detail = client === undefined ? "" : `the token of ${client.name} has expired at ${expiryOf(client)}`;
     throw new ClientError("MESH_E_UNAUTHORIZED", detail, challengeFor(request.headers));
+  }
+
+  #limitStranger(request: IncomingMessage): void {
+    if (!this.#refusals.take(clientOfAddress(request.socket.remoteAddress), performance.now()))
+      throw new ClientError("MESH_E_RATE_LIMITED", "too many requests without a valid token");
   }
 
   #answerPreflight(request: IncomingMessage, response: ServerResponse): void {
