@@ -123,7 +123,7 @@ const filesIn = (folder, names) => names.split(" ").map((name) => `tests/${folde
  * A shared cluster takes processor time for as long as its suite runs. The tests that use such a cluster therefore run
  * apart from those that do not.
  */
-const PAGE_TESTS = filesIn("browser", "page states topic-events actions clients");
+const PAGE_TESTS = filesIn("browser", "page states topic-events actions client client-trial till");
 const CLUSTER_TESTS = filesIn("integration", "boot-stall chaos join profile telemetry-mesh");
 /** A test that computes all the while takes several times as long beside other suites. */
 const COMPUTING = "--testTimeout=300000";

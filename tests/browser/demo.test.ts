@@ -110,6 +110,27 @@ test("sales pile up at a site whose cable is pulled, the topic waits for it, and
   expect(page.faults).toEqual([]);
 });
 
+test("the overview opens a till, whose kitchen gets orders while the shop's cable is pulled", async () => {
+  const page = await openLive(cluster, undefined, DESK);
+  const opening = page.context().waitForEvent("page");
+  await page.getByRole("link", { name: "Open the till in Paris" }).click();
+  const till = await opening;
+  const sell = async (orders: number) => {
+    for (const name of ["tea €3.50", "Charge €3.50"]) await click(till, name);
+    await expect.poll(() => till.locator("#orders li").count()).toBe(orders);
+  };
+  await sell(1);
+  await untilText(page, "your-events", /paris\/tablet .*tea/);
+  await click(page, "Pull the cable: Shop in Paris");
+  await untilText(page, "totals", /Sites online8 of 9/);
+  await sell(2);
+  await till.getByText("in the shop, not yet at the office").waitFor();
+  await click(page, "Plug it back in: Shop in Paris");
+  await till.getByText("The office has every sale").waitFor();
+  await untilAllIsWell(page);
+  expect(await till.locator("#orders li").count()).toBe(2);
+});
+
 test("the shops go on delivering while the cable of a keeper is pulled", async () => {
   const page = await openLive(cluster, undefined, DESK);
   await click(page, "Pull the cable: Cloud, Frankfurt");
@@ -127,6 +148,7 @@ test("a viewer gets neither buttons nor lines, and only the demo's sites have a 
   await untilAllIsWell(page);
   expect(await page.getByRole("button", { name: /cable|Copy/ }).count()).toBe(0);
   expect(await consoleApi(viewer)("/api/demo/sites")).toMatchObject({ lines: [] });
+  expect(await consoleApi(viewer)("/api/demo/sites")).not.toHaveProperty("till");
   const site = cluster.nodes.find(({ name }) => name.startsWith("mesh2."))!.name;
   const pull = { method: "POST", body: JSON.stringify({ site, isPulled: true }) };
   await expect(cluster.api("/api/demo/cable", pull)).rejects.toMatchObject({ code: "MESH_E_UNKNOWN_SITE" });

@@ -3,7 +3,7 @@ import { freePort } from "../kit/free-port.mjs";
 import { type Command, commandIn, commandsOf, textOf } from "../kit/manual.js";
 import { interrupt, type Placeholder, Reader, until } from "./reader.js";
 
-const PORTS = [4711, 7400, 1883, 9092];
+const PORTS = [4711, 7400, 8000, 1883, 9092];
 /** These commands change nothing, or only once they print something. What they show may take a moment to come true. */
 const QUERIES = /^mesh (read|topics|complete|sites$|groups (failed|sales)|table(?!.*--set))|^kcat|^curl(?!.* -d )/;
 

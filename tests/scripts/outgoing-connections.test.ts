@@ -19,6 +19,7 @@ const EXEMPT: Readonly<Record<string, string>> = {
   "cli/src/control/running-nodes.ts": "It connects to a local socket.",
   "cli/src/demo/shop/devices.ts": "The demo's devices connect to an IP address of this machine.",
   "console/src/client/console-api.ts": "It also runs in a browser. The commands pass it `outgoingFetch`.",
+  "meshwork/src/client/session.ts": "The client for pages runs in a browser, and imports nothing.",
   "supervisor/src/parent-link.ts": "It wraps a pipe that the parent has opened.",
 };
 

@@ -16,7 +16,7 @@ export function demoRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
 
   routes.openapi(endpoints.demoSites, async (c) => {
     const sites = await storyOf().sites();
-    return c.json(callerOf(c).person.role === "viewer" ? { ...sites, lines: [] } : sites, 200);
+    return c.json(callerOf(c).person.role === "viewer" ? { ...sites, lines: [], till: undefined } : sites, 200);
   });
 
   routes.openapi(endpoints.demoCable, async (c) => {

@@ -16,6 +16,8 @@ export const DemoSites = z
     ),
     /** The commands that send an event to `site`. A viewer gets none, because one of them contains a token. */
     lines: z.array(z.object({ site: z.string(), protocol: z.string(), command: z.string() })),
+    /** The address of a till that sells at the site of the lines. A viewer gets none, because it contains a token. */
+    till: z.string().optional(),
     /** The last events that have reached a keeper, and that no simulated till or device has sent. The newest is first. */
     events: z.array(
       z.object({ id: z.string(), topic: z.string(), key: unknownOr(z.string()), text: z.string(), atMs: z.number() }),

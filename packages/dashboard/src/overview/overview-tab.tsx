@@ -50,6 +50,11 @@ export function OverviewTab({ data }: TabProps) {
         title="Overview"
         about={isDemo ? ABOUT_DEMO : [cluster.console.mesh, ...cluster.console.observes].join(", ")}
       >
+        {demo.data?.till !== undefined && (
+          <a className="till-link primary" href={demo.data.till} target="_blank" rel="noreferrer">
+            Open the till in Paris
+          </a>
+        )}
         <AddSiteButton cluster={cluster} />
       </PageHead>
       <FailureNote failure={failure} what="Loading the overview failed" />

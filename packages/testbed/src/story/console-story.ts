@@ -55,6 +55,7 @@ export class ConsoleStory implements DemoStory {
     return {
       sites: reports.map(({ name, isPulled, waiting }) => ({ name, isPulled, waiting })),
       lines: reports.flatMap(({ name, lines }) => lines.map((line) => ({ ...line, site: name }))),
+      till: reports.find(({ till }) => till !== undefined)?.till,
       events: this.#events,
     };
   }

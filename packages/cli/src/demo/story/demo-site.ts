@@ -8,10 +8,9 @@ import type { MeshNode, NodeOptions } from "@meshwork/node";
 import { SITE_TAG, SITES_TOPIC, TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
 import { Cable } from "@meshwork/transport";
 import type { Behaviour } from "../behaviour.js";
-import { ITEMS } from "../orders.js";
 import { DEVICE_TOPICS, devices } from "../shop/devices.js";
 import { type OpenPorts, openPorts, type PasteLine } from "./ports.js";
-import { SALES_TOPIC, STORY_SITES, type StorySite, tillKeyOf } from "./sites.js";
+import { PRICES, PRICES_TOPIC, SALES_TOPIC, STORY_SITES, type StorySite, tillKeyOf } from "./sites.js";
 
 /** The keepers hold about a week of the demo's sales. */
 const SALES_BYTES = 128 * 1024 * 1024;
@@ -21,6 +20,7 @@ export interface SiteReport {
   /** The number of sales that have piled up since the cable was pulled, and that no keeper has yet. */
   readonly waiting: number;
   readonly lines: readonly PasteLine[];
+  readonly till: string | undefined;
 }
 
 export class DemoSite {
@@ -42,6 +42,7 @@ export class DemoSite {
     const keep = {
       ...(options.keep as object),
       ...(saleEveryMs === undefined && { [SITES_TOPIC]: {}, [SALES_TOPIC]: { bytes: SALES_BYTES } }),
+      ...(saleEveryMs === undefined && { [PRICES_TOPIC]: { compact: true } }),
       ...(hasPorts && DEVICE_TOPICS),
     };
     return { keep, tags: { [SITE_TAG.label]: label } };
@@ -53,12 +54,13 @@ export class DemoSite {
     const site = this.#site;
     if (site?.saleEveryMs === undefined) return [];
     const sell = async () => {
-      const at = Math.floor(Math.random() * ITEMS.length);
-      await node.append(SALES_TOPIC, { item: ITEMS[at], price: 3 + at }, { key: tillKeyOf(site) });
+      const [item, price] = PRICES[Math.floor(Math.random() * PRICES.length)]!;
+      await node.append(SALES_TOPIC, { item, price }, { key: tillKeyOf(site) });
       return true;
     };
     const openHub = async () => {
       this.#ports ??= await openPorts(node, site);
+      await fillPrices(node);
       return this.#ports.mqttPort;
     };
     const till = { handlers: [], operations: [sell], intervalMs: site.saleEveryMs };
@@ -77,11 +79,17 @@ export class DemoSite {
     const { isPulled } = this.cable;
     const waiting = isPulled || this.#hasBacklog ? await this.#waitingSales() : 0;
     if (!isPulled && waiting === 0) this.#hasBacklog = false;
-    return { isPulled, waiting, lines: this.#ports?.lines ?? [] };
+    return { isPulled, waiting, lines: this.#ports?.lines ?? [], till: this.#ports?.till };
   }
 
   async #waitingSales(): Promise<number> {
     const figures = (await this.#node.request(this.#node.id, TOPIC_OPERATIONS.figures)).json<TopicFigures[]>();
     return figures.find(({ topic }) => topic === SALES_TOPIC)?.waiting ?? 0;
   }
+}
+
+/** The table stays open until the node closes, so that the till gets its prices also while the cable is pulled. */
+async function fillPrices(node: MeshNode): Promise<void> {
+  const prices = await node.table(PRICES_TOPIC);
+  for (const [item, cents] of PRICES) if (prices.get(item) === undefined) await prices.set(item, cents);
 }

@@ -1,12 +1,12 @@
-/** Opens the HTTP, MQTT and Kafka ports of a demo site on loopback, and writes the lines that a visitor can paste. */
+/** Opens a demo site's ports and its till on loopback, and writes the lines that a visitor can paste. */
 import type { MeshNode } from "@meshwork/node";
 import { runtimeOf } from "@meshwork/node/parts";
 import { CLI_PROBLEMS } from "../../problem-table.js";
-import { SALES_TOPIC, type StorySite } from "./sites.js";
+import { PRICES_TOPIC, SALES_TOPIC, type StorySite } from "./sites.js";
 
 const HOST = "127.0.0.1";
 /** The demo avoids the protocols' usual ports, which the visitor's own broker or node may need while the demo runs. */
-const USUAL_PORTS = { http: 17_400, mqtt: 11_883, kafka: 17_092 } as const;
+const USUAL_PORTS = { http: 17_400, mqtt: 11_883, kafka: 17_092, till: 17_480 } as const;
 
 export interface PasteLine {
   readonly protocol: string;
@@ -15,6 +15,8 @@ export interface PasteLine {
 
 export interface OpenPorts {
   readonly mqttPort: number | undefined;
+  /** The address of the till's page, with its token. */
+  readonly till: string | undefined;
   readonly lines: readonly PasteLine[];
 }
 
@@ -25,11 +27,11 @@ export async function openPorts(node: MeshNode, { key, label }: StorySite): Prom
     protocol: string,
     usualPort: number,
     serve: (address: string) => Promise<number | undefined>,
-    commandOf: (port: number) => string | Promise<string>,
+    commandOf?: (port: number) => string | Promise<string>,
   ) => {
     try {
       const port = await serve(`${HOST}:${usualPort}`).catch(() => serve(`${HOST}:0`));
-      lines.push({ protocol, command: await commandOf(port!) });
+      if (commandOf) lines.push({ protocol, command: await commandOf(port!) });
       return port;
     } catch (error) {
       runtimeOf(node).host.problems.raise(
@@ -40,7 +42,7 @@ export async function openPorts(node: MeshNode, { key, label }: StorySite): Prom
       return undefined;
     }
   };
-  await open(
+  const httpPort = await open(
     "HTTP",
     USUAL_PORTS.http,
     async (http) => (await import("@meshwork/clients")).serveClients(node, { http }),
@@ -54,7 +56,7 @@ export async function openPorts(node: MeshNode, { key, label }: StorySite): Prom
         { renews: true },
       );
       const url = `http://${HOST}:${port}/topics/${SALES_TOPIC}?key=${key}/curl`;
-      return `curl '${url}' -d '{"item":"tea","price":3}' -u visitor:${token}`;
+      return `curl '${url}' -d '{"item":"tea","price":350}' -u visitor:${token}`;
     },
   );
   const mqttPort = await open(
@@ -67,7 +69,18 @@ export async function openPorts(node: MeshNode, { key, label }: StorySite): Prom
     "Kafka",
     USUAL_PORTS.kafka,
     async (kafka) => (await import("@meshwork/kafka")).serveKafka(node, { kafka }),
-    (port) => `echo '{"item":"cake","price":4}' | kcat -b ${HOST}:${port} -P -t ${SALES_TOPIC} -k ${key}/kcat`,
+    (port) => `echo '{"item":"cake","price":420}' | kcat -b ${HOST}:${port} -P -t ${SALES_TOPIC} -k ${key}/kcat`,
   );
-  return { mqttPort, lines };
+  let till: string | undefined;
+  if (httpPort !== undefined)
+    await open("the till", USUAL_PORTS.till, async (address) => {
+      const [{ serveTill }, { addClient }] = await Promise.all([import("./till-page.js"), import("@meshwork/clients")]);
+      const SHOP = key[0]!.toUpperCase() + key.slice(1);
+      const port = await serveTill(node, address, { NODE: `http://${HOST}:${httpPort}`, SHOP });
+      const origin = `http://${HOST}:${port}`;
+      const rights = { append: [SALES_TOPIC], read: [SALES_TOPIC, PRICES_TOPIC], origins: [origin] };
+      till = `${origin}/#token=${addClient(node.dataDir, "tablet", rights, { renews: true })}`;
+      return port;
+    });
+  return { mqttPort, till, lines };
 }

@@ -28,6 +28,9 @@ export const STORY_SITES: readonly StorySite[] = [
 ];
 
 export const SALES_TOPIC = "sales";
+export const PRICES_TOPIC = "prices";
+/** The prices in cents, with which the demo fills its table. */
+export const PRICES = Object.entries({ tea: 350, coffee: 300, cake: 420, soup: 550, bread: 280, lemonade: 320 });
 /** The topic in which a hub stores its MQTT messages. */
 export const DEVICES_TOPIC = "devices";
 

@@ -1,0 +1,23 @@
+import { $, element } from "./page.js";
+
+const HOUR_MS = 3_600_000;
+/** The display remembers the last thousand finished orders, so that a reload does not bring them back. */
+const doneIds = () => JSON.parse(localStorage.getItem("done") ?? "[]").slice(-1_000);
+
+export function showKitchen(shop, key) {
+  shop.follow("sales", HOUR_MS, showOrder, { key });
+}
+
+function showOrder(sale, { id, atMs }) {
+  if (doneIds().includes(id)) return;
+  const items = sale.item.split(", ");
+  const lineOf = (item) => element("b", {}, `${items.filter((each) => each === item).length} × ${item}`);
+  const time = element("time", {}, new Date(atMs).toLocaleTimeString([], { timeStyle: "short" }));
+  const done = element("button", {}, "Done");
+  const ticket = element("li", {}, time, ...Array.from(new Set(items), lineOf), done);
+  done.onclick = () => {
+    ticket.remove();
+    localStorage.setItem("done", JSON.stringify([...doneIds(), id]));
+  };
+  $("orders").append(ticket);
+}
