@@ -5,6 +5,7 @@
 
 export { openBucket } from "@meshwork/buckets";
 export { INCLUDE_EXPIRED } from "@meshwork/events";
+export { YoungGarbage } from "@meshwork/transport";
 export { findNativeCrc32c } from "@meshwork/transport/keys";
 export { advertisedAddresses } from "./addresses/advertised-addresses.js";
 export { splitAddress } from "./addresses/host-lookup.js";

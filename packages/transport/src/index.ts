@@ -31,6 +31,7 @@ export { DEFAULT_LIMITS, type TransportLimits } from "./limits.js";
 export * from "./link/link.js";
 export { type MemoryEndpointOptions, MemoryNetwork, type MemoryNetworkOptions } from "./memory/network.js";
 export { scaleNativeWindows, trimNativeMemory } from "./native/endpoint.js";
+export { YoungGarbage } from "./native/young-garbage.js";
 export { Turns } from "./streams/turns.js";
 export { Transport, type TransportOptions } from "./transport.js";
 export * from "./types.js";

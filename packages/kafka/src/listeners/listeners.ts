@@ -2,6 +2,7 @@
 import type { Socket } from "node:net";
 import { isLoopback, MeshError, POOLS, type Shares } from "@meshwork/base";
 import { type OnRefused, type Place, Places, TcpListener } from "@meshwork/clients";
+import { YoungGarbage } from "@meshwork/node/parts";
 import type { BrokerHost } from "../call.js";
 import type { Incoming } from "../connection/incoming.js";
 import type { KafkaSettings } from "../options.js";
@@ -30,11 +31,16 @@ export async function openListeners(
   const maxConnections = POOLS.kafkaConnections.total;
   const whenFull = `the port has ${maxConnections} connections, which is its limit`;
   const places = new Places(shares, { pool: "kafkaConnections", maxConnections, whenFull, onRefused });
+  const garbage = new YoungGarbage();
   const onAccepted = (stream: Socket, { trust }: Place) => {
     const { remoteAddress: address = "", localPort = 0 } = stream;
     const { host = hostReachedBy(stream, settings.ip), port = localPort } = settings.advertised ?? {};
     const needsLogin = settings.needsLogin || !isLoopback(address);
     onIncoming({ stream, address, advertised: { host, port }, needsLogin, trust });
+    stream.on("data", ({ length }: Buffer) => {
+      garbage.add(length);
+      garbage.collect();
+    });
   };
   const listeners: TcpListener[] = [];
   const listen = (ip: string, port: number) => {

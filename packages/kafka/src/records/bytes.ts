@@ -86,6 +86,14 @@ export class VarintReader {
   }
 
   varint(): number {
+    // Fast path: tags and most lengths have one byte. V8 inlines this method, because it is short.
+    const byte = this.at < this.end ? this.bytes[this.at]! : MORE;
+    if (byte >= MORE) return this.#longVarint();
+    this.at++;
+    return byte;
+  }
+
+  #longVarint(): number {
     const { bytes, end } = this;
     let { at } = this;
     for (let value = 0, factor = 1, left = MAX_VARINT_BYTES; at < end && left > 0; factor *= MORE, left--) {

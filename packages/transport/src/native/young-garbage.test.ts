@@ -1,6 +1,6 @@
 import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
-import { YoungGarbage } from "./events.js";
+import { YoungGarbage } from "./young-garbage.js";
 
 const STEP_BYTES = 4 * 2 ** 20;
 const heldBytes = () => process.memoryUsage().arrayBuffers;
