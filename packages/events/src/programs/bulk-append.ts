@@ -29,8 +29,10 @@ const WINDOW_BYTES = 4 * 1024 * 1024;
 const SMALL_WINDOW_BYTES = 2 * 1024 * 1024;
 /** The pool `diskQueue` is smaller than this on a machine with less than 1 GiB of memory. */
 const SMALL_QUEUE_BYTES = 32 * 1024 * 1024;
-/** Four buffers fill one chunk of a push. Shorter turns would cause more writes, and each write needs a sync. */
-const TURN_BYTES = 448 * 1024;
+/** A turn ends with each full buffer, so that the disk is never idle. */
+const TURN_BYTES = 64 * 1024;
+/** With copies, each write also costs a push and a keeper's sync. Four buffers fill one chunk of a push. */
+const PUSH_TURN_BYTES = 448 * 1024;
 /** Comparing this many events with the stored ones takes a few milliseconds. */
 const SKIPS_PER_TURN = 1_000;
 
@@ -50,7 +52,7 @@ export class BulkAppend implements Series {
   #waitingBytes = 0;
   #stored = 0;
   /**
-   * Once the window has been full, the caller lets the event loop run after each `TURN_BYTES`, so that the next
+   * Once the window has been full, the caller lets the event loop run after each turn, so that the next
    * write and the next push can begin. A list that fits into the window is still taken in one piece.
    */
   #takesTurns = false;
@@ -103,7 +105,7 @@ export class BulkAppend implements Series {
     const [count, bytes] = [countIn(events), sizeIn(events)];
     this.#waitingBytes += bytes;
     this.#turnBytes += bytes;
-    this.#isTurnOver = this.#takesTurns && this.#turnBytes >= TURN_BYTES;
+    this.#isTurnOver = this.#takesTurns && this.#turnBytes >= (this.#copies.copies ? PUSH_TURN_BYTES : TURN_BYTES);
     this.#topics.programs.append(this.#topic, events, this.#how(count), this.#doneWith(count, bytes));
   }
 
