@@ -14,6 +14,8 @@ import type { RecordCursor } from "./record-cursor.js";
 /** A batch ends at this size, so that it stays in the processor's cache until its checksum is computed. */
 export const BATCH_BYTES: number = 256 * 1024;
 const MAX_OFFSET_DELTA = 2 ** 31 - 1;
+/** A batch that leaves much of its buffer empty moves to a smaller one, which comes from the pool unless it is small. */
+const [COPY_STEP_BYTES, MIN_POOLED_STEPS] = [8 * 1024, 8];
 
 export interface Encoded {
   /** Undefined if the cursor has found no record that fits. */
@@ -63,9 +65,12 @@ export function encodeBatch(
   const batch = out.subarray(0, at);
   writeHead(batch, { baseOffset, nextOffset: events.offset, epoch, count, baseMs, maxMs });
   if (count > 0 && at >= 0.875 * out.length) return { batch, endedBy };
-  const copy = count === 0 ? undefined : Buffer.from(batch);
+  const steps = Math.ceil(at / COPY_STEP_BYTES);
+  const isPooled = steps >= MIN_POOLED_STEPS && at <= BATCH_BYTES;
+  const copy = isPooled ? buffers.take(steps * COPY_STEP_BYTES, call.share).subarray(0, at) : Buffer.allocUnsafe(at);
+  copy.set(batch);
   buffers.release(out.buffer, call.share);
-  return { batch: copy, endedBy };
+  return { batch: count === 0 ? undefined : copy, endedBy };
 }
 
 /**

@@ -46,10 +46,12 @@ export class RangeCopier {
     for (let done = 0; done < length; done += 16) {
       // The last step overlaps the step before it.
       const index = Math.min(done, length - 16);
-      target.setInt32(targetAt + index, source.getInt32(sourceAt + index, true), true);
-      target.setInt32(targetAt + index + 4, source.getInt32(sourceAt + index + 4, true), true);
-      target.setInt32(targetAt + index + 8, source.getInt32(sourceAt + index + 8, true), true);
-      target.setInt32(targetAt + index + 12, source.getInt32(sourceAt + index + 12, true), true);
+      const low = source.getFloat64(sourceAt + index, true);
+      const high = source.getFloat64(sourceAt + index + 8, true);
+      // A float holds any eight bytes exactly, unless they happen to mean NaN.
+      if (Number.isNaN(low) || Number.isNaN(high)) return copyBytes(bytes, from, end, to, at);
+      target.setFloat64(targetAt + index, low, true);
+      target.setFloat64(targetAt + index + 8, high, true);
     }
     return at + length;
   }
