@@ -48,7 +48,8 @@ export function TopicDetail({ topic, activity, nowMs, onChange }: TopicDetailPro
       <h3>Keepers</h3>
       {keepers.length === 0 ? (
         <p className="warn">
-          No node that keeps this topic is running, so nobody can read it. Start its keepers again, or a new one with{" "}
+          No node that keeps this topic is running, so each node can read only its own events. Start its keepers again,
+          or a new one with{" "}
           <code>
             npx mesh node --mesh {topic.mesh} --type keeper --keep {topic.topic} --seed SEED
           </code>

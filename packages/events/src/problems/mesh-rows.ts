@@ -14,7 +14,7 @@ export const MESH_ROWS = {
     severity: "warning",
     code: "MESH_E_NO_CANDIDATE",
     alert: "M028",
-    meaning: "A reader waits, because this node reaches no keeper of its topic.",
+    meaning: "A reader waits for the events of other nodes, because this node reaches no keeper of its topic.",
     advice: "Start a node that keeps the topic, or check this node's network.",
     ends: "a keeper is in reach, or no reader has waited for a minute",
     describe: (facts: NoKeeper, node) => ({ why: whyNoKeeper(facts, node) }),
@@ -207,8 +207,8 @@ function whyNoKeeper({ topic: key, isRemote, isLeaf }: NoKeeper, node: Reporter)
   const { mesh, name: topic } = parseTopicKey(key);
   if (isLeaf) return `no node keeps the topic ${topic}, or this leaf cannot reach its keepers`;
   if (node.isAloneIn(mesh))
-    return `this node has reached no other node of ${mesh}, so it cannot read ${topic}; check its seeds`;
+    return `this node has reached no other node of ${mesh}, so it can read only its own events of ${topic}; check its network and its seeds`;
   if (isRemote)
     return `${mesh} has no node that keeps ${topic} for ${node.mesh}; its operator can start one of an offered type with { keep: ["@${node.mesh}/*"] }`;
-  return `no node keeps the topic ${topic}, so nobody can read it; start one with { keep: ["${topic}"] }`;
+  return `no keeper of ${topic} is in reach, so this node can read only its own events; check the network, or start a keeper with { keep: ["${topic}"] }`;
 }
