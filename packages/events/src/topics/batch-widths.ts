@@ -7,7 +7,8 @@
  * 2. The topic must have a keeper, and no keeper may compact it, because compaction deletes only whole batches.
  * 3. A node that has gone still counts for some time. Nothing is forgotten while no keeper runs.
  *
- * Receipts also use this memory of keepers, to wait for a keeper that is away.
+ * Receipts also use this memory of keepers, to wait for a keeper that is away. They wait longer, because a device
+ * forgets its events once the shop's node takes itself for the only keeper.
  *
  * `Topics` owns this class. It holds at most one entry for each member and leaf, and `MAX_REMEMBERED` more.
  */
@@ -17,8 +18,11 @@ import type { EventsHost } from "../host.js";
 import type { KeptSet } from "./kept-set.js";
 
 const MAX_REMEMBERED = 64;
+const HOUR_MS = 3_600_000;
+/** Receipts wait this long for a keeper. Without a limit, a keeper that nobody retires would fill the devices. */
+const AWAITED_MS = 30 * 24 * HOUR_MS;
 /** Keepers and leaves count this long after they have gone, because a leaf may connect only once a day. */
-const LONG_MS = 25 * 3_600_000;
+const LONG_MS = 25 * HOUR_MS;
 /** A member of an earlier version counts this long after it has gone, which covers its restart. */
 const SHORT_MS = 10 * 60_000;
 
@@ -32,6 +36,8 @@ interface Known {
   readonly lastsMs: number;
   /** The Unix time since which the node has been gone. */
   goneAtMs?: number;
+  /** The running time of this node since `lastsMs` ended. If it is set, the keeper counts only for receipts. */
+  lapsedMs?: number;
 }
 
 export class BatchWidths {
@@ -40,12 +46,14 @@ export class BatchWidths {
   readonly #kept: KeptSet;
   readonly #file: SmallFile;
   readonly #known: Map<string, Known>;
+  #tickedAtMs: number;
   #isStored = true;
   #announcesEarlier = false;
 
   constructor(host: EventsHost, kept: KeptSet) {
     this.#host = host;
     this.#kept = kept;
+    this.#tickedAtMs = host.clock.nowMs();
     this.#file = new SmallFile(host.diskAt(""), "batch-widths", "batch-widths");
     this.#known = this.#file.read(parseKnown) ?? new Map();
     for (const entry of host.members.entries()) this.#learn(entry);
@@ -67,7 +75,7 @@ export class BatchWidths {
     const { mesh, name } = parseTopicKey(key);
     let hasKeeper = own !== undefined;
     for (const known of this.#known.values()) {
-      if (known.mesh !== mesh) continue;
+      if (known.mesh !== mesh || known.lapsedMs !== undefined) continue;
       const listed = known.keeps.includes(name) ? name : patternOf(name);
       if (known.isEarlier || known.knowsEarlier || known.compacts.includes(listed)) return false;
       hasKeeper ||= known.keeps.includes(listed);
@@ -100,7 +108,9 @@ export class BatchWidths {
   #announce(): void {
     const { self, members } = this.#host;
     if (this.#kept.names.length === 0) return;
-    const knowsEarlier = [...this.#known.values()].some(({ mesh, isEarlier }) => isEarlier && mesh === self.mesh);
+    const knowsEarlier = [...this.#known.values()].some(
+      ({ mesh, isEarlier, lapsedMs }) => isEarlier && mesh === self.mesh && lapsedMs === undefined,
+    );
     if (knowsEarlier === this.#announcesEarlier) return;
     this.#announcesEarlier = knowsEarlier;
     members.setKnowsEarlierReaders?.(knowsEarlier);
@@ -109,7 +119,9 @@ export class BatchWidths {
   /** Forgets the nodes that have been gone for long. Only a node that writes or keeps events stores what it knows. */
   tick(isWriter: boolean): void {
     const { members, clock } = this.#host;
-    const all = [...this.#known].sort(([, one], [, other]) => weightOf(other) - weightOf(one));
+    const all = byImportance(this.#known);
+    const passedMs = clock.nowMs() - this.#tickedAtMs;
+    this.#tickedAtMs += passedMs;
     const isHere = (id: string) => members.byId(id) !== undefined;
     const hasKeeper = this.#kept.names.length > 0 || all.some(([id, { keeps }]) => keeps.length > 0 && isHere(id));
     for (const [index, [id, known]] of all.filter(([id]) => !isHere(id)).entries()) {
@@ -117,7 +129,12 @@ export class BatchWidths {
         known.goneAtMs = clock.wallMs();
         this.#isStored = false;
       }
-      if (index >= MAX_REMEMBERED || (hasKeeper && Math.abs(clock.wallMs() - known.goneAtMs!) > known.lastsMs)) {
+      const { lapsedMs, goneAtMs = 0, lastsMs, keeps } = known;
+      if (hasKeeper && (lapsedMs !== undefined || Math.abs(clock.wallMs() - goneAtMs) > lastsMs)) {
+        known.lapsedMs = lapsedMs === undefined ? 0 : lapsedMs + passedMs;
+        this.#isStored &&= Math.floor(known.lapsedMs / HOUR_MS) === Math.floor((lapsedMs ?? -1) / HOUR_MS);
+      }
+      if (index >= MAX_REMEMBERED || (known.lapsedMs ?? -1) >= (keeps.length > 0 ? AWAITED_MS : 0)) {
         this.#known.delete(id);
         this.#isStored = false;
       }
@@ -133,9 +150,29 @@ export class BatchWidths {
   }
 }
 
-/** If not all nodes can be remembered, the nodes that forbid wide batches come first. */
-const weightOf = ({ isEarlier, knowsEarlier, compacts }: Known): number =>
-  isEarlier || knowsEarlier ? 2 : Math.sign(compacts.length);
+/**
+ * Sorts the nodes for the case that not all can be remembered. One node of each kind comes first, so that the hubs of
+ * many shops do not displace the office.
+ */
+function byImportance(nodes: ReadonlyMap<string, Known>): [string, Known][] {
+  const counts = new Map<string, number>();
+  const ranked = Array.from(nodes, ([id, known]) => {
+    const weight = weightOf(known);
+    const kind = `${known.mesh} ${known.keeps} ${known.compacts} ${weight}`;
+    const rank = counts.get(kind) ?? 0;
+    counts.set(kind, rank + 1);
+    return { id, known, rank, weight };
+  });
+  return ranked
+    .sort((one, other) => one.rank - other.rank || other.weight - one.weight)
+    .map(({ id, known }) => [id, known]);
+}
+
+/** The nodes that forbid wide batches weigh most. */
+function weightOf({ isEarlier, knowsEarlier, compacts, lapsedMs }: Known): number {
+  if (lapsedMs !== undefined) return -1;
+  return isEarlier || knowsEarlier ? 2 : Math.sign(compacts.length);
+}
 
 function parseKnown(content: unknown): Map<string, Known> {
   const known = new Map(content as [string, Known][]);
