@@ -51,8 +51,8 @@ export class Evidence {
     const others = [...this.#keepers].filter((node) => node !== event.node && !this.gone.has(node));
     const isWriterEnough = this.#knowsAllKeepers && others.length === 0;
     if (this.#trusted.some((node) => hasStored(node) && (node !== event.node || isWriterEnough))) return "kept";
-    // A keeper's retention has ended the event's life, so sending it again would only bring back an expired event.
-    if (this.#trusted.some((node) => at(node) === HOLDING.deleted)) return "kept";
+    // Sending a replaced event again would undo the newer value of its key.
+    if (this.#trusted.some((node) => at(node) === HOLDING.replaced)) return "kept";
     if (at(this.#self) === HOLDING.held) return "here";
     const lacks = (node: string) => at(node) === HOLDING.lacking;
     const writerLacks = lacks(event.node) || at(event.node) === HOLDING.deleted || this.gone.has(event.node);

@@ -16,6 +16,7 @@ export async function holdingsOf(
   { log, archive, replicator }: Replica,
   events: readonly EventId[],
   share: Share,
+  compacts: boolean,
 ): Promise<string> {
   await log.integrity.countLosses();
   // An event that waits for the disk is not lacking.
@@ -28,7 +29,7 @@ export async function holdingsOf(
     if (covers(log.seen, event) && !covers(log.deleted, event)) return HOLDING.held;
     // A log counts an accepted loss as deleted, but the device's copy can still replace the event.
     if (covers(accepted, event)) return HOLDING.lacking;
-    if (covers(log.deleted, event) || covers(reclaimed, event)) return HOLDING.deleted;
+    if (covers(log.deleted, event) || covers(reclaimed, event)) return compacts ? HOLDING.replaced : HOLDING.deleted;
     if (replicator.losses.isRepairing && covers(log.missing, event)) return HOLDING.unsure;
     // A log that has adopted the deletions of another keeper may not know the incarnations of the deleted events.
     const writer = writerOf(event.node);

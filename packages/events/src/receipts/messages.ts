@@ -13,8 +13,11 @@ export interface EventId extends EventName {
   readonly node: string;
 }
 
-/** What one node says about one event. `deleted` means that the node had the event, and has deleted it on purpose. */
-export const HOLDING = { held: "h", deleted: "d", lacking: "-", unsure: "?" } as const;
+/**
+ * What one node says about one event. `deleted` means that the node had the event, and has deleted it on purpose. A
+ * keeper that compacts the topic says `replaced` instead.
+ */
+export const HOLDING = { held: "h", deleted: "d", replaced: "r", lacking: "-", unsure: "?" } as const;
 
 export interface Question {
   readonly topic: string;

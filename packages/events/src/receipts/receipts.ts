@@ -73,7 +73,7 @@ export class Receipts {
     const { host, replicas, rights } = this.#topics;
     const { replica, release } = await replicas.borrow(key, share);
     try {
-      const holdings = await holdingsOf(replica, events, share);
+      const holdings = await this.#holdingsOf(replica, events, share);
       const [self, running] = [host.self.id, this.#runningKeepers(replica)];
       const evidence = new Evidence(self, rights.isKeeper(key) ? [self, ...running] : running);
       evidence.add(self, events, { holdings, keepers: this.#otherKeepers(key) });
@@ -126,7 +126,7 @@ export class Receipts {
     await ask(running, absent);
     const { self, shares } = this.#topics.host;
     if (absent.length > 0)
-      evidence.add(self.id, absent, { holdings: await holdingsOf(replica, absent, shares.own), keepers: [] });
+      evidence.add(self.id, absent, { holdings: await this.#holdingsOf(replica, absent, shares.own), keepers: [] });
   }
 
   async #ask({ replica, evidence }: Inquiry, id: string, events: readonly EventId[]): Promise<void> {
@@ -157,6 +157,10 @@ export class Receipts {
     return replyIn(await network.request(id, TOPIC_OPERATIONS.receipts, encodeQuestion(question), ANSWER_MS));
   }
 
+  #holdingsOf(replica: Replica, events: readonly EventId[], share: Share): Promise<string> {
+    return holdingsOf(replica, events, share, Boolean(this.#topics.kept.limitsOf(replica.key)?.compact));
+  }
+
   #runningKeepers({ key, isRemote, replicator }: Replica): string[] {
     return (isRemote ? replicator.keepers : this.#topics.keepers.of(key)).map(({ id }) => id);
   }
@@ -183,7 +187,7 @@ export class Receipts {
       if (call.from.guest !== undefined) throw new MeshError("MESH_E_REFUSED", "a guest gets no receipts");
       rights.check(key, call.from, "writers");
       const { replica, release } = await replicas.borrow(key, call.share);
-      const holdings = await holdingsOf(replica, events, call.share).finally(release);
+      const holdings = await this.#holdingsOf(replica, events, call.share).finally(release);
       const gone = nodes.filter((id) => this.#isGone(key, id));
       return Buffer.from(JSON.stringify({ holdings, keepers: this.#otherKeepers(key), gone } satisfies Reply));
     });
