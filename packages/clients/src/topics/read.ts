@@ -132,8 +132,9 @@ export function readRoutes({ host, clients, streams, readers, groups, problems }
     const handle = topics.topic(topic, mesh);
     // Check the read permission now. A live stream sends status 200 before it starts reading, and could not report a
     // refusal afterwards.
-    handle.checkReadable();
     const name = textIn(query, "reader");
+    const from = wordIn(query, "from", ["disk"]);
+    handle.checkReadable(name === undefined ? from : undefined);
     const reader = name === undefined ? undefined : readerOf(exchange, name);
     const hasOnlyMarks = switchIn(query, "marks") ?? false;
     if (hasOnlyMarks && reader === undefined) throw new ClientError("MESH_E_INVALID_INPUT", "marks needs a reader");
@@ -149,7 +150,6 @@ export function readRoutes({ host, clients, streams, readers, groups, problems }
         "MESH_E_INVALID_INPUT",
         `${until === undefined ? "by=at" : "until"} does not go with live=1, last or reader`,
       );
-    const from = wordIn(query, "from", ["disk"]);
     const key = textIn(query, "key");
     const format = formatFor(request);
     const timeoutMs = quantityIn(query, "timeout", "time");

@@ -5,7 +5,10 @@ import { fieldsOf } from "../http/json-body.js";
 import type { Outlet } from "../topics/send-events.js";
 
 export const MAX_ENTRIES = 64;
-const FIELDS = { topic: ["topic", "after", "since", "last", "key", "mesh"], table: ["table", "after", "key", "mesh"] };
+const FIELDS = {
+  topic: ["topic", "after", "since", "last", "from", "key", "mesh"],
+  table: ["table", "after", "key", "mesh"],
+};
 
 export interface Entry {
   /** The entry's index in the request. */

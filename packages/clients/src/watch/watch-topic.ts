@@ -3,7 +3,7 @@ import { KEEPERS_WORD } from "@meshwork/log";
 import type { Client } from "../access/clients-file.js";
 import { checkOfEvents } from "../access/permissions.js";
 import type { HttpHost } from "../host.js";
-import { keyFilterIn, quantityIn, textIn, timeIn } from "../query.js";
+import { keyFilterIn, quantityIn, textIn, timeIn, wordIn } from "../query.js";
 import { framed } from "../topics/event-lines.js";
 import { beginningOf, firstIdOf, idsOf } from "../topics/first-id.js";
 import { admitted, badAfter } from "../topics/read.js";
@@ -16,9 +16,10 @@ export async function watchTopic(host: HttpHost, client: Client, attempt: Attemp
   const [mesh, key, given] = [textIn(query, "mesh"), keyFilterIn(query), textIn(query, "after")];
   const relative = { last: quantityIn(query, "last", "whole"), since: timeIn(query, "since", host.clock.wallMs()) };
   const topic = host.events.topic(name, mesh);
-  topic.checkReadable();
-  if (!topic.isKept) share.hold("keeperStreams");
-  let position = given ?? (await firstIdOf(host, name, { ...relative, mesh, key }, share));
+  const from = wordIn(query, "from", ["disk"]);
+  topic.checkReadable(from);
+  if (!topic.isKept && from === undefined) share.hold("keeperStreams");
+  let position = given ?? (await firstIdOf(host, name, { ...relative, mesh, key, from }, share));
   const { after: text = "", ...since } = beginningOf(position ?? "");
   const beginning = position === undefined ? relative : since;
   const gate = given && text ? await topic.gate(share) : KEEPERS_WORD;
@@ -49,7 +50,7 @@ export async function watchTopic(host: HttpHost, client: Client, attempt: Attemp
     read: (reached, end, own, sinceMs) =>
       host.events.read(
         name,
-        { mesh, key, ...(reached ? { since: sinceMs } : beginning), signal: end },
+        { mesh, key, from, ...(reached ? { since: sinceMs } : beginning), signal: end },
         { ...whom, share: own, after: reached ?? after },
       ),
   });

@@ -73,7 +73,7 @@ export interface Topic {
    */
   gateOfRecords(): Promise<PositionGate>;
   /** Throws MESH_E_NOT_ADMITTED if a rule forbids this node to read the topic. */
-  checkReadable(): void;
+  checkReadable(from?: "disk"): void;
   /** Returns the events in batches. No batch is empty. */
   read(query: ReadQuery): AsyncIterable<readonly ReadEvent[]>;
   /** Resolves with a view that reads this node's events of the topic by their ids. */
@@ -194,8 +194,9 @@ export class TopicHandle implements Topic {
     return this.#namedKind === "dead-letters" || this.kind !== "ordinary";
   }
 
-  checkReadable(): void {
-    this.#parts.rights.checkOwn(this.key, "readers");
+  checkReadable(from?: "disk"): void {
+    // Every node may read what it has written itself.
+    if (from !== "disk" || this.isKept) this.#parts.rights.checkOwn(this.key, "readers");
   }
 
   get owner(): string | undefined {

@@ -66,7 +66,7 @@ export interface Client<Topics extends Schemas = Schemas> {
     topic: Name,
     sinceMs: number,
     listener: (value: Output<Topics[Name]>, event: FollowedEvent) => void,
-    options?: { readonly key?: string },
+    options?: { readonly key?: string; readonly from?: "disk" },
   ): () => void;
   status(): Promise<Status>;
   /** Sends a refused event again. */

@@ -79,11 +79,11 @@ export function connect<Topics extends Schemas = Schemas>(options: ClientOptions
       if (!tables.has(topic)) tables.set(topic, openTable({ session, store, watch }, topic, schema));
       return tables.get(topic)!;
     },
-    follow(topic, sinceMs, listener, { key } = {}) {
+    follow(topic, sinceMs, listener, { key, from } = {}) {
       const schema = schemaOf(topic);
       if (!(sinceMs >= 0)) throw failure("MESH_E_BAD_ARGUMENT", "`follow` needs a number of milliseconds");
       watch ??= new Watch(session);
-      return watch.add(follower(session, { topic, key, schema, sinceMs, listener }));
+      return watch.add(follower(session, { topic, key, from, schema, sinceMs, listener }));
     },
     async status() {
       // An event can move between the reads. `waiting` is read twice, so that such an event is never left out.

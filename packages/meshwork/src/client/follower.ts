@@ -6,13 +6,14 @@ import type { Watcher } from "./watch.js";
 interface Wanted {
   readonly topic: string;
   readonly key: string | undefined;
+  readonly from: "disk" | undefined;
   readonly schema: Schema | undefined;
   readonly sinceMs: number;
   readonly listener: (value: unknown, event: FollowedEvent) => unknown;
 }
 
 /** Returns a watcher that passes each event of a topic to the listener once, across broken streams. */
-export function follower(session: Session, { topic, key, schema, sinceMs, listener }: Wanted): Watcher {
+export function follower(session: Session, { topic, key, from, schema, sinceMs, listener }: Wanted): Watcher {
   const startedAtMs = performance.now();
   let after: string | undefined;
   /** Only the last event of a batch may have a position. These events have come since, on the running stream. */
@@ -23,7 +24,7 @@ export function follower(session: Session, { topic, key, schema, sinceMs, listen
     begin() {
       uncovered = [];
       const since = `${Math.ceil(sinceMs + performance.now() - startedAtMs)}ms`;
-      return { topic, key, after, ...(Number.isFinite(sinceMs) && { since }) };
+      return { topic, key, from, after, ...(Number.isFinite(sinceMs) && { since }) };
     },
     async take({ event, position }) {
       if (event !== undefined) {
