@@ -215,7 +215,7 @@ export class HttpPort {
           Exchange,
           "request" | "response"
         >),
-        ...{ client: CLIENT, share, params, query },
+        ...{ client: this.client ?? CLIENT, share, params, query },
         untilDone: () => ofRoute,
         onWritten: () => {},
         body: async () => Buffer.from(body),

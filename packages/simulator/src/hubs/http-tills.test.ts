@@ -125,6 +125,39 @@ describe.each<[string, MachineOptions]>([
     }),
   );
 
+  test.each(["restored", "replaced"])("a display goes on without a keeper after its node is %s", (fate) =>
+    withChain({ office: KEEPER, shop }, async (chain, mesh) => {
+      const page = new Page({ topic: "sales", since: "1h" });
+      await chain.watch("shop", page);
+      const ids = [await chain.sell("shop", "tea")];
+      const backup = await backUp(mesh, "shop", "sales");
+      ids.push(await chain.sell("shop", "cake"));
+      await mesh.sleep(10_000);
+      await chain.split("office");
+      ids.push(await chain.sell("shop", "lost"));
+      await mesh.sleep(1_000);
+      chain.node("shop").crash();
+      await restore(mesh, "shop", "sales", backup);
+      const box = fate === "restored" ? "shop" : "new";
+      await chain.start(box, shop);
+      await chain.watch(box, page);
+      for (const item of ["soup", "pie"]) {
+        ids.push(await chain.sell(box, item));
+        await mesh.sleep(1_000);
+        expect(page.events.map(({ id }) => id)).toEqual(ids);
+        await chain.split();
+      }
+    }),
+  );
+
+  test("the last sale before a restart becomes kept without a further sale", () =>
+    withChain({ office: KEEPER, shop }, async (chain, mesh) => {
+      const id = await chain.sell("shop", "tea");
+      await chain.node("shop").close();
+      await chain.start("shop");
+      await mesh.until(async () => (await chain.receipts("shop", [id]))[0] === "kept", 100_000);
+    }));
+
   test("a repeated PUT or DELETE does not undo a newer change, also after a crash", () =>
     withChain({ office: KEEPER, shop }, async (chain) => {
       const url = "/tables/prices/tea";
@@ -177,6 +210,47 @@ test("a restored node that may not read its topic warns that it lacks idempotenc
       chain.node("shop").crash();
       await restore(mesh, "shop", "sales", new Map());
     }
+  }));
+
+test("a shop that may not read its topic still shows its own sales", () =>
+  withChain({}, async (chain, mesh) => {
+    Object.assign(mesh, { isClosed: true, provesTypes: true });
+    await chain.start("office", KEEPER);
+    mesh.signRules([{ topic: "sales", keepers: ["office"], writers: ["shop"], readers: ["office"] }], "office");
+    await chain.start("shop");
+    await chain.node("office").append("sales", "elsewhere");
+    const ids = [await chain.sell("shop", "tea")];
+    expect((await chain.ask("shop", "GET", "/topics/sales?live=0&from=disk")).body.id).toBe(ids[0]);
+    const page = new Page({ topic: "sales", since: "1h", from: "disk" }, { topic: "sales" });
+    for (const item of ["cake", "soup"]) {
+      await chain.watch("shop", page);
+      ids.push(await chain.sell("shop", item));
+      await mesh.sleep(1_000);
+    }
+    expect(page.events.map(({ id }) => id)).toEqual(ids);
+    expect(page.lines.filter(({ status }) => status)).toMatchObject([{ watch: 1, status: 403 }]);
+    chain.ports.shop!.client = { ...chain.ports.shop!.client!, read: [] };
+    expect((await chain.ask("shop", "GET", "/topics/sales?from=disk")).status).toBe(403);
+  }));
+
+test("a box that keeps its topic does not take itself for the only keeper after a day offline", () =>
+  withChain({ office: KEEPER, shop: { keep: ["sales"] } }, async (chain, mesh) => {
+    chain.node("office").crash();
+    const id = await chain.sell("shop", "tea");
+    await mesh.sleep(26 * 3_600_000);
+    expect(await chain.receipts("shop", [id, `${id}0`])).toEqual(["here", "unknown"]);
+  }));
+
+test("a sale that the box's own retention deletes during an outage is sent again", () =>
+  withChain({ office: KEEPER, shop: { keep: { sales: { bytes: 8_192 } }, fileBytes: 1_024 } }, async (chain, mesh) => {
+    await chain.split("shop");
+    const id = await chain.sell("shop", "tea");
+    for (let n = 0; n < 30; n++) await chain.node("shop").append("sales", "x".repeat(1_000));
+    await mesh.until(async () => (await chain.node("shop").events.topic("sales").deleted()).count > 0);
+    expect(await chain.receipts("shop", [id])).toEqual(["unknown"]);
+    await chain.split();
+    expect(await chain.receipts("shop", [id])).toEqual(["absent"]);
+    expect(await chain.sell("shop", "tea")).not.toBe(id);
   }));
 
 test("the only keeper's disk is enough, and a topic that nobody keeps stays here", () =>
