@@ -8,13 +8,14 @@ export function showKitchen(shop, key) {
   shop.follow("sales", HOUR_MS, showOrder, { key });
 }
 
-function showOrder(sale, { id, atMs }) {
-  if (doneIds().includes(id)) return;
-  const items = sale.item.split(", ");
+function showOrder(sale, event) {
+  // A sale that the tablet sends again to a restored node is a new event, but keeps its own id.
+  const { id = event.id, items = [sale.item] } = sale;
+  if (doneIds().includes(id) || $(`order-${id}`)) return;
   const lineOf = (item) => element("b", {}, `${items.filter((each) => each === item).length} × ${item}`);
-  const time = element("time", {}, new Date(atMs).toLocaleTimeString([], { timeStyle: "short" }));
+  const time = element("time", {}, new Date(event.atMs).toLocaleTimeString([], { timeStyle: "short" }));
   const done = element("button", {}, "Done");
-  const ticket = element("li", {}, time, ...Array.from(new Set(items), lineOf), done);
+  const ticket = element("li", { id: `order-${id}` }, time, ...Array.from(new Set(items), lineOf), done);
   done.onclick = () => {
     ticket.remove();
     localStorage.setItem("done", JSON.stringify([...doneIds(), id]));

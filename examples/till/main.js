@@ -32,14 +32,15 @@ if (!$("till").hidden) renderTill = await showTill(shop, key);
 await render();
 
 async function render() {
-  const status = await shop.status();
+  const status = await shop.status().catch(({ message }) => ({ isBroken: true, refused: [], problem: message }));
   [$("status").className, $("status").textContent] = summaryOf(status);
   $("problem").textContent = status.problem ?? "";
   renderTill?.(status);
 }
 
-function summaryOf({ waiting, delivered, refused, problem }) {
+function summaryOf({ isBroken, waiting, delivered, refused, problem }) {
   const sales = (count) => (count === 1 ? "1 sale" : `${count} sales`);
+  if (isBroken) return ["bad", "This tablet cannot store sales"];
   if (refused.length > 0) return ["bad", `${sales(refused.length)} refused`];
   if (waiting > 0) return ["held", `${sales(waiting)} saved on this tablet`];
   if (delivered > 0) return ["held", `${sales(delivered)} in the shop, not yet at the office`];

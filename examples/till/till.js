@@ -8,25 +8,36 @@ const totalOf = ({ lines }) => lines.reduce((sum, { cents }) => sum + cents, 0);
 /** Returns a function that shows the current prices and the refused sales. */
 export async function showTill(shop, key) {
   const prices = await shop.table("prices");
-  let basket = newBasket();
+  const saved = JSON.parse(sessionStorage.getItem("basket"));
+  let basket = { ...newBasket(), ...saved };
   let shownMenu;
 
-  $("charge").onclick = async () => {
-    const sale = { item: basket.lines.map(({ item }) => item).join(", "), price: totalOf(basket) };
+  $("charge").onclick = charge;
+  setLines(basket.lines);
+  // A reload has interrupted the charge, which may or may not have stored the sale.
+  if (saved?.id) await charge();
+
+  async function charge() {
+    const items = basket.lines.map(({ item }) => item);
+    const sale = { id: basket.id, item: items.join(", "), items, price: totalOf(basket) };
     // The basket must not change while it is being stored, and is emptied only afterwards.
     $("till").inert = true;
     try {
+      sessionStorage.setItem("basket", JSON.stringify(basket));
       await shop.append("sales", sale, { id: basket.id, key });
       basket = newBasket();
       setLines([]);
     } catch (error) {
+      setLines(basket.lines);
       $("failure").textContent = `Not sold: ${error.message}`;
     }
     $("till").inert = false;
-  };
+  }
 
   function setLines(lines) {
     basket.lines = lines;
+    // The id is saved only during a charge, because a duplicated tab would otherwise use it for another sale.
+    sessionStorage.setItem("basket", JSON.stringify({ lines }));
     const rows = lines.map((line) => {
       const onclick = () => setLines(lines.filter((other) => other !== line));
       const remove = element("button", { onclick, ariaLabel: `Remove ${line.item}` }, "×");
@@ -46,7 +57,7 @@ export async function showTill(shop, key) {
   function refusalOf(event) {
     const retry = element("button", { onclick: () => shop.retry(event) }, "Retry");
     const discard = element("button", { onclick: () => confirm("Delete this sale?") && shop.discard(event) }, "Delete");
-    return element("li", {}, `${event.value.item}: ${event.reason}`, retry, discard);
+    return element("li", {}, `${event.value?.item ?? "A sale"}: ${event.reason}`, retry, discard);
   }
 
   return ({ refused }) => {
@@ -54,6 +65,7 @@ export async function showTill(shop, key) {
     // Replacing a button under a finger would lose the tap.
     if (shownMenu !== String(menu)) $("menu").replaceChildren(...menu.map(tileOf));
     shownMenu = String(menu);
+    $("stale").hidden = prices.isCurrent;
     $("refused").replaceChildren(...refused.map(refusalOf));
   };
 }
