@@ -1,5 +1,5 @@
 /** Tests `meshwork/client` at real nodes, in Chromium and in Node.js. Each test has its own topic and device. */
-import { writeFileSync } from "node:fs";
+import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { connectIn, DEVICES, EMPTY, KINDS, type Tab, untilStatus } from "./till/devices.js";
@@ -155,6 +155,17 @@ describe.each(KINDS)("in %s", (kind) => {
     expect(await kept()).toEqual(["tea", "last", large]);
   });
 
+  test("tabs with the tokens of two clients store each sale once", async () => {
+    const { topic, open, sell, kept } = await setUp(kind);
+    const tabs = [await open(), await open(await shop.box.addClient(topic, "--append", topic))];
+    shop.wifi.set("down");
+    for (const n of upTo(100)) await sell(tabs[n < 98 ? 0 : 1]!, n);
+    shop.wifi.set("up");
+    await Promise.all([sell(tabs[0]!, 100), sell(tabs[1]!, 100)]);
+    await untilStatus(tabs[0]!, EMPTY);
+    expect(await kept()).toEqual([...upTo(101), 100]);
+  });
+
   test("a table and a follower report a value that does not fit, and go on", async () => {
     const { topic, open } = await setUp(kind);
     const tab = await open(anyToken, `topics: { ${topic}: ${NUMBER} }`);
@@ -207,4 +218,36 @@ test("a page goes on after the browser has closed its database, and a hidden pag
   await untilStatus(tab, EMPTY);
   await setHidden(false);
   await until(tab, "shown").toEqual([0, 1]);
+});
+
+test("a sale whose file the browser has lost is refused, and holds up no other sale", async () => {
+  const { device, open, sell, kept } = await setUp("Chromium");
+  shop.wifi.set("down");
+  let tab = await open();
+  for (const value of ["before", upTo(100_000).join(), "after"]) await sell(tab, value);
+  await device.kill();
+  const folder = readdirSync(device.directory, { recursive: true }).find((path) => /indexeddb.blob$/.test(`${path}`));
+  rmSync(join(device.directory, `${folder}`), { recursive: true });
+  shop.wifi.set("up");
+  tab = await open();
+  await untilStatus(tab, { ...EMPTY, refused: [{ value: null, reason: expect.stringContaining("has lost") }] });
+  expect(await kept()).toEqual(["before", "after"]);
+});
+
+test("a page sells although the browser ignores its first request to open the database", async () => {
+  const { device, sell, kept } = await setUp("Chromium");
+  const tab = await device.open();
+  await tab.run("indexedDB.open = () => { delete indexedDB.open; return {}; }; 0");
+  await sell(await connectIn(tab, shop.wifi.url, anyToken), "tea");
+  await expect.poll(kept).toEqual(["tea"]);
+});
+
+test("a new token opens the stream, and delivers the sales, that the old token could not", async () => {
+  const { topic, open, sell } = await setUp("Node.js");
+  const tab = await open(await shop.box.addClient(topic, "--read", "other"));
+  await tab.run(`shown = []; void shop.follow("${topic}", 60000, (n) => shown.push(n))`);
+  await untilStatus(tab, { problem: expect.stringContaining("may not") });
+  for (const n of upTo(3)) await sell(tab, n);
+  await tab.run(`token = "${anyToken}"`);
+  await until(tab, "shown").toEqual(upTo(3));
 });

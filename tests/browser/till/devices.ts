@@ -22,6 +22,7 @@ export interface Tab {
 }
 
 export interface Device {
+  readonly directory: string;
   open(): Promise<Tab>;
   /** Kills all processes of the device. */
   kill(): Promise<unknown>;
@@ -65,11 +66,12 @@ async function browserDevice(defer: Defer): Promise<Device> {
       close: () => page.close(),
     };
   }
-  return { open, kill };
+  return { directory: profile, open, kill };
 }
 
 async function nodeDevice(defer: Defer): Promise<Device> {
-  const file = join(temporaryDirectory(), "till.outbox");
+  const directory = temporaryDirectory();
+  const file = join(directory, "till.outbox");
   const tabs: Tab[] = [];
   const kill = async () => void (await Promise.all(tabs.splice(0).map((tab) => tab.close())));
   defer(kill);
@@ -102,7 +104,7 @@ async function nodeDevice(defer: Defer): Promise<Device> {
     tabs.push(tab);
     return tab;
   }
-  return { open, kill };
+  return { directory, open, kill };
 }
 
 export const DEVICES = { Chromium: browserDevice, "Node.js": nodeDevice };

@@ -77,6 +77,16 @@ test("a device holds 20,000 events", async () => {
   await expect(shop.append("sales", 2)).rejects.toMatchObject({ code: "MESH_E_DEVICE_FULL" });
   await shop.append("sales", 1, { id: "last" });
   expect(await shop.status()).toMatchObject({ waiting: 1, delivered: 19_999 });
+  await vi.advanceTimersByTimeAsync(12_000);
+  expect((await shop.status()).problem).toContain("holds 20000 events that no keeper has");
+});
+
+test("a table that was one watcher too many opens when there is room", async () => {
+  const [stop] = Array.from({ length: 64 }, () => shop.follow("sales", 0, () => {}));
+  await expect(shop.table("sales")).rejects.toThrow("at most 64");
+  stop!();
+  const [table] = await Promise.all([shop.table("sales"), vi.advanceTimersByTimeAsync(5_000)]);
+  expect(table.isCurrent).toBe(false);
 });
 
 test("a silent stream is opened again, and repeats no event of a broken batch", async () => {

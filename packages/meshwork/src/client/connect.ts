@@ -77,7 +77,10 @@ export function connect<Topics extends Schemas = Schemas>(options: ClientOptions
       const schema = schemaOf(topic);
       watch ??= new Watch(session);
       if (!tables.has(topic)) tables.set(topic, openTable({ session, store, watch }, topic, schema));
-      return tables.get(topic)!;
+      return tables.get(topic)!.catch((error) => {
+        tables.delete(topic);
+        throw error;
+      });
     },
     follow(topic, sinceMs, listener, { key, from } = {}) {
       const schema = schemaOf(topic);

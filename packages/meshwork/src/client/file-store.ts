@@ -1,7 +1,6 @@
 /** The store of Node.js, Bun and Deno. It holds the entries in memory, and records each change in a journal. */
-import { moment } from "./age.js";
 import { checksumOf, Journal } from "./journal.js";
-import { admits, type Entry, type NewEntry, randomId, type Shelf, type Store } from "./store.js";
+import { admits, damagedEntry, type Entry, type NewEntry, randomId, type Shelf, type Store } from "./store.js";
 
 /** `ref` names the entry in the file. Each process counts `seq` by itself. */
 type Filed = Entry & { readonly ref: string; readonly shelf: Shelf };
@@ -40,7 +39,7 @@ export function fileStore(path: string): Store {
     },
     damaged(line) {
       const [id, reason] = [checksumOf(line), `this line of ${path} is damaged, and may have held an event`];
-      add({ ref: id, shelf: "refused", topic: "", id, text: JSON.stringify(line), made: moment(), reason });
+      add({ ref: id, shelf: "refused", ...damagedEntry(id, line, reason) });
     },
     changes: () => [
       ...Array.from(entries.values(), (entry) => ({ add: entry })),

@@ -3,9 +3,11 @@
  * that the browser pauses inside the transaction would block all other tabs.
  */
 import { failure } from "./errors.js";
-import { admits, type Entry, SHELVES, type Store } from "./store.js";
+import { admits, damagedEntry, type Entry, SHELVES, type Shelf, type Store } from "./store.js";
 
 const COPIES = "copies";
+/** Some browsers never answer a request to open or to read. A write has no limit, because it may still succeed. */
+const ANSWER_MS = 5_000;
 
 /** Returns a store in the IndexedDB database of this name, which all pages of the origin share. */
 export function indexedDbStore(name: string): Store {
@@ -20,14 +22,15 @@ export function indexedDbStore(name: string): Store {
     durability?: IDBTransactionDurability,
   ): Promise<Result[]> {
     opening ??= open(name);
-    const database = await opening;
+    const database = await inTime(opening);
     const transaction = database.transaction([...names], durability && "readwrite", durability && { durability });
     const requests = names.flatMap((each) => issue(transaction.objectStore(each)));
     transaction.commit();
-    await new Promise((resolve, reject) => {
+    const ending = new Promise((resolve, reject) => {
       transaction.oncomplete = resolve;
       transaction.onabort = () => reject(transaction.error);
     });
+    await (durability ? ending : inTime(ending));
     // Chromium delivers a large value only after its transaction has completed.
     return Promise.all(requests.map(resultOf));
   }
@@ -45,6 +48,27 @@ export function indexedDbStore(name: string): Store {
   const read = async <Result>(from: string, issue: (store: IDBObjectStore) => IDBRequest<Result>): Promise<Result> =>
     (await transact<Result>([from], (store) => [issue(store)]))[0]!;
 
+  /** Chromium keeps a large entry in a file of its own. If that file is gone, each read that includes the entry fails. */
+  async function list(shelf: Shelf, afterSeq: number, count: number): Promise<Entry[]> {
+    const range = IDBKeyRange.lowerBound(afterSeq, true);
+    const readAll = () => read(shelf, (all) => all.getAll(range, count));
+    return readAll().catch(async (error) => {
+      if (!isLostForGood(error)) throw error;
+      for (const seq of await read(shelf, (all) => all.getAllKeys(range, count))) {
+        if (!(await read(shelf, (all) => all.get(seq)).then(() => false, isLostForGood))) continue;
+        const entry = damagedEntry(`${seq}`, null, `the browser has lost the content of a ${shelf} event`);
+        await move([{ ...entry, seq: seq as number }], shelf, "refused");
+      }
+      return readAll();
+    });
+  }
+
+  async function move(entries: readonly Entry[], from: Shelf, to?: Shelf): Promise<void> {
+    const change = (shelf: IDBObjectStore) =>
+      entries.map((entry) => (shelf.name === to ? shelf.put(entry) : shelf.delete(entry.seq)));
+    await transact(to ? [from, to] : [from], change, "relaxed");
+  }
+
   return {
     async add(entry) {
       // If two tabs add the same event at the same moment, both succeed here, and the node drops the repeat.
@@ -53,16 +77,23 @@ export function indexedDbStore(name: string): Store {
       if (admits(entry, found.filter(Array.isArray).flat(), total))
         await transact(["waiting"], (store) => [store.add(entry)], "strict");
     },
-    list: (shelf, afterSeq, count) => read(shelf, (all) => all.getAll(IDBKeyRange.lowerBound(afterSeq, true), count)),
+    list,
     count: (shelf) => read(shelf, (all) => all.count()),
-    async move(entries, from, to) {
-      const change = (shelf: IDBObjectStore) =>
-        entries.map((entry) => (shelf.name === to ? shelf.put(entry) : shelf.delete(entry.seq)));
-      await transact(to ? [from, to] : [from], change, "relaxed");
-    },
+    move,
     load: (key) => read(COPIES, (copies) => copies.get(key)),
     save: async (key, text) => void (await transact([COPIES], (copies) => [copies.put(text, key)], "relaxed")),
   };
+}
+
+/** A failure that may pass, such as a lack of memory, has another name. */
+const isLostForGood = (error: Error | null): boolean => error?.name === "NotReadableError";
+
+function inTime<Result>(answer: Promise<Result>): Promise<Result> {
+  return new Promise((resolve, reject) => {
+    const giveUp = () => reject(failure("MESH_E_DEVICE_STORE", "the browser's database does not answer"));
+    const timer = setTimeout(giveUp, ANSWER_MS);
+    void answer.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
 }
 
 function resultOf<Result>(request: IDBRequest<Result>): Promise<Result> {

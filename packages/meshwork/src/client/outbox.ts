@@ -5,11 +5,13 @@
  * 2. An event is sent only after the node has answered for the topic's event before it, so the order holds.
  * 3. An event with a receipt is sent again only if the node says that it is absent.
  * 4. An error about the event itself moves it to `refused`. Any other error makes its topic wait.
+ * 5. The node does not recognise a repeat from another client. So a tab sends an event that was made with another
+ *    token only if no other tab does.
  */
 import { ageMsOf, type Contact, isUnbroken, moment } from "./age.js";
 import { codeOf, messageOf, storeFailure } from "./errors.js";
 import { REQUEST_MS, type Session } from "./session.js";
-import { type Entry, loadCopy, pagesOf, SHELVES, type Store } from "./store.js";
+import { type Entry, loadCopy, MAX_EVENTS, pagesOf, SHELVES, type Store } from "./store.js";
 
 const CONTACT = "contact";
 const RECEIPT = /^[0-9a-f]{64}\/\w+\/\d+$/;
@@ -17,6 +19,8 @@ const ABOUT_THE_EVENT = /^MESH_E_(OTHER_REQUEST|INVALID_INPUT|BAD_(ARGUMENT|OPTI
 /** The pause between two looks at the store, to which other tabs may have added events. */
 const LOOK_MS = 1_000;
 const REPORT_MS = 10_000;
+/** A running tab needs at most this long to give up a silent request and to send the event again. */
+const TAKE_OVER_MS = REQUEST_MS + 5_000;
 /** The pauses grow by this much with each event on the device, so that a long outage does not drain its battery. */
 const PAUSE_MS_PER_EVENT = 0.5;
 
@@ -30,6 +34,8 @@ export class Outbox {
   readonly #store: Store;
   /** Delivered events that a full store could not move from `waiting`, by `seq`. They leave when kept or absent. */
   readonly #unmoved = new Map<number, Entry>();
+  /** Each topic's oldest event, if it has another token, and since when it has waited with the node in reach. */
+  #foreign = new Map<string, { readonly seq: number; readonly sinceMs: number }>();
   #contact: Contact | undefined;
   /** The topics for which `mesh complete` waits for this device. */
   #writes: readonly string[] = [];
@@ -59,7 +65,8 @@ export class Outbox {
 
   async add(event: Pick<Entry, "topic" | "id" | "key" | "text">): Promise<void> {
     const loading = loadCopy<Contact>(this.#store, CONTACT);
-    this.#adding = loading.then((contact) => this.#store.add({ ...event, contact, made: moment() }));
+    const sender = this.#session.tokenChecksum;
+    this.#adding = loading.then((contact) => this.#store.add({ ...event, contact, sender, made: moment() }));
     await this.#adding.catch((error) => Promise.reject(storeFailure(error)));
     this.#session.changed();
     this.wake();
@@ -76,6 +83,9 @@ export class Outbox {
   async #recount(): Promise<boolean> {
     const before = this.#counts.join();
     this.#counts = await Promise.all(SHELVES.map((shelf) => this.#store.count(shelf)));
+    const total = this.#counts.reduce((sum, count) => sum + count);
+    const warning = `this device holds ${total} events that no keeper has, and is full at ${MAX_EVENTS}`;
+    this.#session.setProblem("room", total >= MAX_EVENTS / 2 ? warning : undefined);
     const hasChanged = this.#counts.join() !== before;
     if (hasChanged) this.#session.changed();
     return hasChanged;
@@ -97,7 +107,13 @@ export class Outbox {
 
   async #sendAll(): Promise<void> {
     const failures = new Map<string, unknown>();
-    const isDue = ({ topic, seq }: Entry): boolean => !failures.has(topic) && !this.#unmoved.has(seq);
+    const [earlier, foreign] = [this.#foreign, new Map()];
+    // If the node is out of reach, this method throws, and the wait for the other tabs begins anew.
+    this.#foreign = new Map();
+    const isLeftToOthers = (topic: string): boolean =>
+      foreign.has(topic) && performance.now() - foreign.get(topic).sinceMs < TAKE_OVER_MS;
+    const isDue = ({ topic, seq }: Entry): boolean =>
+      !failures.has(topic) && !isLeftToOthers(topic) && !this.#unmoved.has(seq);
     while (!this.#session.isStopped) {
       // Each event is read just before it is sent, because another tab may have got its receipt meanwhile.
       const readAtMs = performance.now();
@@ -105,9 +121,14 @@ export class Outbox {
       // The browser may have paused this tab during the read.
       if (performance.now() - readAtMs > LOOK_MS) entry = await this.#oldest(isDue);
       if (entry === undefined) break;
-      if (this.#contact === undefined || !isUnbroken(this.#contact, moment())) await this.#greet();
-      else await this.#send(entry, this.#contact).catch((error) => failures.set(entry.topic, error));
+      const { topic, seq, sender } = entry;
+      if (sender !== this.#session.tokenChecksum && !foreign.has(topic) && !this.#isClosing) {
+        await this.#greet();
+        foreign.set(topic, earlier.get(topic)?.seq === seq ? earlier.get(topic) : { seq, sinceMs: performance.now() });
+      } else if (this.#contact === undefined || !isUnbroken(this.#contact, moment())) await this.#greet();
+      else await this.#send(entry, this.#contact).catch((error) => failures.set(topic, error));
     }
+    this.#foreign = foreign;
     this.#session.setProblem("send", [...failures.values()][0]);
   }
 

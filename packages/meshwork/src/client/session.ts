@@ -1,6 +1,7 @@
 /** What the parts of one client share: requests, loops, problems and the page's callbacks. `stop` ends them all. */
 import type { ClientOptions } from "./api.js";
 import { messageOf } from "./errors.js";
+import { checksumOf } from "./journal.js";
 
 export const REQUEST_MS = 10_000;
 /** A large request gets more time, so that it also passes a slow network. */
@@ -22,6 +23,20 @@ export class Session {
 
   constructor(options: ClientOptions) {
     this.options = options;
+  }
+
+  get #token(): string {
+    const { token } = this.options;
+    return typeof token === "string" ? token : token();
+  }
+
+  /** Tells tokens apart without revealing them. It is undefined while the page has no token. */
+  get tokenChecksum(): string | undefined {
+    try {
+      return checksumOf(this.#token);
+    } catch {
+      return undefined;
+    }
   }
 
   get problem(): string | undefined {
@@ -56,8 +71,8 @@ export class Session {
 
   /** Returns a successful response. An error has the response's `status`, and the node's `code`. */
   async open(path: string, body: string, signal: AbortSignal, more: Request["headers"] = {}): Promise<Response> {
-    const { url, token } = this.options;
-    const authorization = `Bearer ${typeof token === "string" ? token : token()}`;
+    const { url } = this.options;
+    const authorization = `Bearer ${this.#token}`;
     const headers = { authorization, "content-type": "application/json", ...more };
     const init = { method: "POST", body, signal, headers, redirect: "error" } as const;
     const response = await fetch(url.replace(/\/$/, "") + path, init).catch(() => Promise.reject(this.unreachable()));

@@ -1,5 +1,5 @@
 /** The device's disk, which all tabs or processes of the device share without a lock. */
-import type { Contact, Moment } from "./age.js";
+import { type Contact, type Moment, moment } from "./age.js";
 import { failure } from "./errors.js";
 
 /** A device holds at most this many events on all shelves together. */
@@ -21,12 +21,19 @@ export interface Entry {
   readonly made: Moment;
   /** The device's last contact with the node before the event was made. */
   readonly contact?: Contact | undefined;
+  /** The checksum of the token that the event's tab had when it made the event. */
+  readonly sender?: string | undefined;
   /** The id under which the node has stored the event. */
   readonly receipt?: string | undefined;
   /** Why the node has refused the event. */
   readonly reason?: string | undefined;
 }
 export type NewEntry = Omit<Entry, "seq">;
+
+/** Returns the refused entry that stands for an unreadable event. It has no topic, so it cannot be sent. */
+export function damagedEntry(id: string, remains: string | null, reason: string): NewEntry {
+  return { topic: "", id, text: JSON.stringify(remains), made: moment(), reason };
+}
 
 /** Only `add` has to survive a power cut. If another change is undone, the client merely repeats a request. */
 export interface Store {

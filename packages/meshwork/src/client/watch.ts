@@ -86,6 +86,7 @@ export class Watch {
   /** Resolves when this tab has left the stream, or when the stream has broken. */
   async #stream(watchers: readonly Watcher[]): Promise<void> {
     const session = this.#session;
+    const { tokenChecksum } = session;
     const request = new AbortController();
     let hasLeft = false;
     const leave = (): void => {
@@ -106,6 +107,8 @@ export class Watch {
       const response = await session.open("/watch", body, request.signal);
       problem = session.unreachable();
       for await (const line of linesOf(response, onData)) {
+        // The stream has the rights of the token with which it was opened.
+        if (line.heartbeat !== undefined && session.tokenChecksum !== tokenChecksum) leave();
         if (hasLeft) break;
         if (line.heartbeat !== undefined) session.setProblem(this);
         const watcher = watchers[line.watch ?? -1];
