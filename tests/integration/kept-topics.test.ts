@@ -67,6 +67,8 @@ test("commands store and print events, and list topics", async () => {
   expect((await mesh("topics", "sales")).output).toMatch(/^shop\.office\.[0-9a-f]{6} +[\d,]+ +0$/m);
   const checked = await mesh("topics", "check", directory);
   expect(checked).toMatchObject({ code: 0, output: expect.stringMatching(/^shop\/sales +3 +1 +0 +[\d,]+$/m) });
+  const alone = await meshCommand("append", "jobs", "--data", "1", "--node", directory);
+  expect(alone.errors).toContain("no keeper of the topic can be reached");
   const tillDirectory = temporaryDirectory();
   const till = run(tillDirectory, { type: "till", seeds: office.lines }, 'console.log("ready")');
   await expect.poll(() => till.lines.length).toBe(1);

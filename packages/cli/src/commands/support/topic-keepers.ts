@@ -64,11 +64,14 @@ export async function appendAtKeeper(
  * whose name may be misspelt.
  */
 export async function whyNoKeeper(node: MeshNode, mesh: string, topic: string): Promise<string> {
-  const others = (await knownMembers(node, mesh))
-    .flatMap(({ record }) => record.keeps ?? [])
-    .filter((name) => name !== SITES_TOPIC);
-  if (others.length === 0) return "no keeper of the topic can be reached now, and the next one gets it";
-  const nearest = nearestWord(others, topic);
+  const kept = (await knownMembers(node, mesh))
+    .flatMap(({ record: { id, keeps = [] } }) => keeps.map((name) => ({ id, name })))
+    .filter(({ name }) => name !== SITES_TOPIC);
+  const names = kept.map(({ name }) => name);
+  const nearest = nearestWord(names, topic);
+  // An MQTT hub keeps a topic itself, and would otherwise hide that it is offline.
+  if (nearest === undefined && kept.every(({ id }) => id === node.id))
+    return "no keeper of the topic can be reached now, and the next one gets it";
   const hint = nearest === undefined ? "" : ` (did you mean ${nearest}?)`;
   return `keepers can be reached, but none of them keeps ${topic}${hint}; the next keeper of the topic gets it`;
 }
