@@ -11,15 +11,19 @@ const EXAMPLE = '{"stamp":"…","held":{"sales":{"waiting":2,"refused":0}}}';
 const ANSWER = {
   title: "OutboxStamp",
   type: "object",
-  required: ["stamp", "writes", "time"],
+  required: ["stamp", "writes"],
   properties: {
     stamp: { type: "string", description: "Send it with the next report." },
     writes: { type: "array", items: { type: "string" }, description: "The topics that wait for this client." },
-    time: { type: "integer", format: "int64", description: "The node's Unix time in ms." },
+    time: {
+      type: "integer",
+      format: "int64",
+      description: "The node's Unix time in ms, if a keeper has confirmed it.",
+    },
   },
 } as const;
 
-export function outboxRoute({ events: { devices }, clock }: HttpHost): Route {
+export function outboxRoute({ events: { devices, host } }: HttpHost): Route {
   return {
     method: "POST",
     path: "/outbox",
@@ -33,11 +37,9 @@ export function outboxRoute({ events: { devices }, clock }: HttpHost): Route {
       await exchange.share.turn();
       devices.report(name, reportIn(body));
       const writes = devices.declared.get(name) ?? [];
-      answer(
-        exchange.response,
-        200,
-        `${JSON.stringify({ stamp: devices.newStamp(), writes, time: Math.floor(clock.wallMs()) })}\n`,
-      );
+      // A device would take a later correction of this time for a jump of its own clock, and misdate its events.
+      const time = host.time.isFinal ? Math.floor(host.time.wallMs()) : undefined;
+      answer(exchange.response, 200, `${JSON.stringify({ stamp: devices.newStamp(), writes, time })}\n`);
     },
   };
 }

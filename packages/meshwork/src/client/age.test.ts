@@ -20,3 +20,11 @@ test.each([
   const latest = { ...now, stamp: "", nodeMs: 1e12 + nodeMinute * MINUTE_MS };
   expect(ageMsOf(made, before, latest, now)).toBe(50 * MINUTE_MS);
 });
+
+test.each([
+  [undefined, 1e12],
+  [1e12, undefined],
+])("the device's clock gives the age if the node has told the times %s and %s", (first, second) => {
+  const now = { ...at(60, 1, 2), stamp: "", nodeMs: second };
+  expect(ageMsOf(at(10, 10), { ...at(0, 0), stamp: "", nodeMs: first }, now, now)).toBe(50 * MINUTE_MS);
+});

@@ -14,7 +14,8 @@ export interface Moment {
 /** The node's answer to `POST /outbox`, and the moment at which it has arrived. */
 export interface Contact extends Moment {
   readonly stamp: string;
-  readonly nodeMs: number;
+  /** A node tells no time while its clock may be wrong. */
+  readonly nodeMs?: number | undefined;
 }
 
 /** Two clocks may differ by this much because of a slow answer or drift. */
@@ -31,7 +32,7 @@ export const isUnbroken = (from: Moment, to: Moment): boolean =>
 export function ageMsOf(made: Moment, before: Contact | undefined, latest: Contact, now: Moment): number {
   const byWall = Math.max(0, now.wallMs - made.wallMs);
   if (isUnbroken(made, now) || (before === undefined && made.run === now.run)) return now.steadyMs - made.steadyMs;
-  if (before === undefined) return byWall;
+  if (before?.nodeMs === undefined || latest.nodeMs === undefined) return byWall;
   // The event was made during the outage, whose length the node's clock tells.
   const outageMs = latest.nodeMs + (now.wallMs - latest.wallMs) - before.nodeMs;
   // `byNode` is right if the clock has jumped after the event, and `byWall` is right if it has jumped before.

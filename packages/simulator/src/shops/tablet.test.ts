@@ -112,3 +112,17 @@ test.each(["", "[]", '{"helds":{}}', '{"held":{"sales":3}}', '{"held":{"sales":{
       expect(await answer.body()).toContain("MESH_E_INVALID_INPUT");
     }),
 );
+
+test("a box tells a tablet no time until a keeper has confirmed it", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { shop } = await open(mesh);
+    const told = async () => JSON.parse(await shop.port.send({ method: "POST", url: "/outbox", body: "{}" }).body());
+    mesh.split("box");
+    mesh.boot("box");
+    mesh.machine("box").clockErrorMs = -43_200_000;
+    shop.start();
+    expect(await told()).not.toHaveProperty("time");
+    mesh.heal();
+    await mesh.sleep(120_000);
+    expect(Math.abs((await told()).time - shop.nowMs)).toBeLessThan(1_000);
+  }));
