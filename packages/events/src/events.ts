@@ -213,6 +213,11 @@ export class Events {
     await this.#topics.clocks.comparedWith();
   }
 
+  /** A live read counts a span such as `1h` from this time. From 1970, it would return the topic's whole history. */
+  get knownTimeMs(): number {
+    return this.#topics.clocks.staleStart.knownMs;
+  }
+
   /** Protects deadlines from a clock that jumps ahead. */
   get retentionClock(): Pick<RetentionClock, "now" | "since" | "timeFor"> {
     return this.#topics.retentionClock;

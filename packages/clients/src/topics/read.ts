@@ -142,7 +142,7 @@ export function readRoutes({ host, clients, streams, readers, groups, problems }
     const by = wordIn(query, "by", ["time", "at"]);
     const mustEnd = until !== undefined || by === "at";
     const live = switchIn(query, "live") ?? !mustEnd;
-    const sinceMs = timeIn(query, "since", host.clock.wallMs());
+    const sinceMs = timeIn(query, "since", live ? host.events.knownTimeMs : host.clock.wallMs());
     const last = quantityIn(query, "last", "whole");
     // Check this now, because a live stream sends status 200 before it starts reading.
     if (mustEnd && (live || (last ?? reader) !== undefined))

@@ -14,7 +14,7 @@ export async function watchTopic(host: HttpHost, client: Client, attempt: Attemp
   const { entry, share, signal } = attempt;
   const { watch, name, query } = entry;
   const [mesh, key, given] = [textIn(query, "mesh"), keyFilterIn(query), textIn(query, "after")];
-  const relative = { last: quantityIn(query, "last", "whole"), since: timeIn(query, "since", host.clock.wallMs()) };
+  const relative = { last: quantityIn(query, "last", "whole"), since: timeIn(query, "since", host.events.knownTimeMs) };
   const topic = host.events.topic(name, mesh);
   const from = wordIn(query, "from", ["disk"]);
   topic.checkReadable(from);

@@ -90,6 +90,11 @@ export class OwnStamps {
     return this.#undatedWith(this.#eventsOf(this.#stored.runs.filter(isWrong))) || undefined;
   }
 
+  /** The events that an unset clock has stamped, and that still wait for the true time. */
+  get unset(): Position {
+    return this.#positionOf(this.#stored.runs.filter(isUnset));
+  }
+
   /** Returns the time for the events from the number `first` on. */
   stamp(incarnation: string, first: number): number {
     const { time, start } = this.#options;
@@ -226,13 +231,17 @@ export class OwnStamps {
     return to === last ? from - 1 : last;
   }
 
-  /** Returns a position that lists the stored events of these runs. */
   #eventsOf(runs: readonly Range[]): string {
+    return positionToText(this.#positionOf(runs));
+  }
+
+  /** Returns a position that lists the stored events of these runs. */
+  #positionOf(runs: readonly Range[]): Position {
     const { log, writer } = this.#options;
     const events = new Position(new Incarnations(log.seen.incarnations));
     for (const run of runs)
       if (run.first <= this.#lastOf(run)) events.add(writer, run.incarnation, run.first, this.#lastOf(run));
-    return positionToText(events);
+    return events;
   }
 
   #giveUp(events: string): void {

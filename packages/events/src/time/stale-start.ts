@@ -29,6 +29,7 @@ export class StaleStart {
   readonly isDoubted: boolean;
   readonly #time: MeshClock;
   readonly #file: SmallFile;
+  readonly #lastMs: number;
   readonly #wasSet: boolean;
   /** How many further boots are doubted if this start turns out to be right. */
   readonly #doubtedBoots: number;
@@ -43,6 +44,7 @@ export class StaleStart {
     this.baseMs = machineBaseOf(time);
     const stored = readCache(this.#file, (content) => content) ?? {};
     const { lastMs = 0, bootMs = 0, doubtedBoots = 0 } = numbersIn(stored);
+    this.#lastMs = lastMs;
     // On some systems, each process has a boot id of its own.
     const hasBooted = stored.bootId !== time.bootId && Math.abs(bootMs - this.baseMs) > WRONG_MS;
     const overlapMs = hasBooted ? lastMs - this.baseMs : 0;
@@ -50,6 +52,12 @@ export class StaleStart {
     this.behindMs = this.#wasSet && isBehind ? lastMs : undefined;
     this.isDoubted = this.#wasSet && (isBehind || (hasBooted && doubtedBoots > 0));
     this.#doubtedBoots = Math.max(0, doubtedBoots - Number(hasBooted));
+  }
+
+  /** The mesh's time or, while the clock is unset, the last time that the node knew. */
+  get knownMs(): number {
+    const wallMs = this.#time.wallMs();
+    return isPlausible(wallMs) ? wallMs : Math.max(wallMs, this.#lastMs);
   }
 
   /** Whether the machine's time plus this correction is still the time of a doubted start. */

@@ -10,6 +10,7 @@ import { MeshError, type Share, setNewest } from "@meshwork/base";
 import { isDiskFault, Position } from "@meshwork/log";
 import { askForLosses, type KeeperLoss, type Reading, ReadLosses } from "@meshwork/replicator";
 import type { EventsHost } from "../../host.js";
+import { isPlausible } from "../../time/mesh-clock.js";
 import { checkedSignal } from "../../values/user-values.js";
 import type { LinkedTopics } from "../access/linked-topics.js";
 import type { TopicRights } from "../access/rights.js";
@@ -159,6 +160,13 @@ export class Readings {
     return seen;
   }
 
+  /** A live read with `since` takes the events of an unset clock for new events, because any of them may be recent. */
+  async #seenWithTime(key: string): Promise<Position | undefined> {
+    if (isPlausible(this.#options.host.clock.wallMs())) return undefined;
+    const replica = await this.#options.replicas.existing(key);
+    return replica?.stamps && replica.log.seen.without(replica.stamps.unset);
+  }
+
   async *#read(named: string, query: ReadQuery, { end, askedAtMs, untaken, ...call }: Call): Batches {
     const { last, sinceMs, untilMs, from, tracking, live = false, timeoutMs = DEFAULT_TIMEOUT_MS } = query;
     // Copy the caller's position, because the read adds events and incarnations to it.
@@ -187,6 +195,7 @@ export class Readings {
       if (from !== "disk")
         running.key = await this.#options.linked.keyToRead(named, signal, live ? Number.POSITIVE_INFINITY : timeoutMs);
       if (running.key !== named) seenBefore &&= await this.#seenNow(running.key);
+      if (live && sinceMs !== undefined) seenBefore ??= await this.#seenWithTime(running.key);
       const reading: EventReading = {
         ...{ position, seenBefore, askedAtMs, live, timeoutMs, signal, untaken },
         beginning: last === undefined && sinceMs === undefined ? undefined : { last, sinceMs },
