@@ -22,7 +22,12 @@ export async function runTrial(defer: Defer, kind: keyof typeof DEVICES, { seed,
     state = (state * 48_271) % 2_147_483_647;
     return state % below;
   };
-  const aWhile = () => sleep(longestFaultMs / 2 + random(longestFaultMs / 2));
+  /** Each step allows only a few sales, so that a slow machine does not pile up more sales than it can deliver. */
+  let salesLeft = 0;
+  const aWhile = () => {
+    salesLeft = longestFaultMs / 50;
+    return sleep(longestFaultMs / 2 + random(longestFaultMs / 2));
+  };
   const [shop, device] = await Promise.all([startShop(defer), DEVICES[kind](defer)]);
   const { office, wifi } = shop;
   let { box } = shop;
@@ -41,8 +46,11 @@ export async function runTrial(defer: Defer, kind: keyof typeof DEVICES, { seed,
   const endangered = new Map<string, string>();
   /** Lets the box take sales that the office lacks, and then kills the box. */
   async function loseDisk() {
+    // The sales of the earlier faults go first, because the order of a lost disk's sales cannot be judged.
+    await eventually("the box has the earlier sales", async () => (await status()).waiting === 0);
     await office.kill();
     const sinceMs = Date.now();
+    await aWhile();
     await eventually("the box has sales alone", async () =>
       (await shelf("delivered", 20_000)).some(({ made }) => made.wallMs > sinceMs),
     );
@@ -101,6 +109,7 @@ export async function runTrial(defer: Defer, kind: keyof typeof DEVICES, { seed,
   await Promise.all([0, 1].map(open));
   const selling = [0, 1].map(async (at) => {
     for (let count = 0; isSelling; await sleep(150)) {
+      if (salesLeft-- <= 0) continue;
       const id = `${at}-${String(count++).padStart(6, "0")}`;
       const isStored = await tabs[at]!.run(`shop.append("sales", "${id}", { id: "${id}" })`).catch(() => false);
       if (isStored) confirmed.push(id);
