@@ -18,7 +18,7 @@ import type { Site } from "@meshwork/node";
 import { ALERT_RULES, hasTrait } from "../alerts/catalogue.js";
 import type { Verdict } from "../alerts/verdict.js";
 import type { DeathFacts } from "../live/deaths.js";
-import type { Trouble } from "../problems/problem-alerts.js";
+import { isShared, type Trouble } from "../problems/problem-alerts.js";
 import type { AlertView, ClusterHealth } from "../schemas/api-types.js";
 import type { RosterFacts } from "../sites/roster-facts.js";
 import { siteFindings } from "./site-findings.js";
@@ -223,6 +223,9 @@ function nodesThat(
 const reports = ({ code, node, cause }: AlertView, { reportedBy }: Trouble): boolean =>
   reportedBy?.code === code && reportedBy.node === node && reportedBy.cause === cause;
 
+const affectedBy = (troubles: readonly Trouble[]): string[] =>
+  [...new Set(troubles.flatMap(({ affected }) => affected))].sort();
+
 /** Returns one finding for each kind of problem. */
 function troubleFindings(troubles: readonly Trouble[]): Finding[] {
   return [...new Map(troubles.map((trouble) => [trouble.problem.kind, trouble])).values()].map(
@@ -232,7 +235,7 @@ function troubleFindings(troubles: readonly Trouble[]): Finding[] {
         text: headline,
         advice: problem.advice,
         state: problem.severity === "error" ? "bad" : "warn",
-        names: ofKind.map(({ node }) => node).sort(),
+        names: affectedBy(ofKind),
         forMs: Math.max(...ofKind.map(({ forMs }) => forMs)),
         isAcknowledged: ofKind.every(({ reportedBy }) => reportedBy !== undefined),
       };
@@ -241,7 +244,8 @@ function troubleFindings(troubles: readonly Trouble[]): Finding[] {
 }
 
 function findingOf(alert: AlertView, troubles: readonly Trouble[]): Finding {
-  const reportsError = troubles.some((trouble) => trouble.problem.severity === "error" && reports(alert, trouble));
+  const reported = troubles.filter((trouble) => reports(alert, trouble));
+  const reportsError = reported.some(({ problem }) => problem.severity === "error");
   const { code, title, headline, node, mesh, by, severity, state, badForMs, advice, call, about } = alert;
   const names = node !== null ? [node] : by.length > 0 ? by : mesh !== null ? [mesh] : [];
   return {
@@ -249,7 +253,7 @@ function findingOf(alert: AlertView, troubles: readonly Trouble[]): Finding {
     call,
     about,
     text: headline ?? title,
-    names,
+    names: isShared(alert) && reported.length > 0 ? affectedBy(reported) : names,
     forMs: badForMs,
     advice,
     state: severity === "error" || reportsError ? "bad" : "warn",

@@ -26,6 +26,8 @@ export interface Trouble {
   readonly mesh: string;
   readonly problem: OpenProblem;
   readonly headline: string;
+  /** The names of the nodes that need attention. That is `node`, unless a keeper reports the clocks of its sites. */
+  readonly affected: readonly string[];
   readonly forMs: number;
   /** The verdict of the open or dismissed alert that reports the problem. */
   readonly reportedBy: Verdict | undefined;
@@ -42,7 +44,7 @@ interface Times {
 
 const keyOf = (node: string, { kind }: OpenProblem): string => `${node} ${kind}`;
 const subjectOf = (mesh: string, { kind }: OpenProblem): string => `${mesh}/${kind}`;
-const isShared = ({ code }: Verdict): boolean => code === "M038" || code === "M039";
+export const isShared = ({ code }: { readonly code: string }): boolean => code === "M038" || code === "M039";
 
 /** Whether the verdict is that of the problem's own alert, and includes the node. */
 function covers(alert: Verdict, { name, mesh }: NodeProblems, problem: OpenProblem): boolean {
@@ -72,6 +74,10 @@ export class ProblemAlerts {
         mesh,
         problem,
         headline: problem.meaning.split(/\.(?: |$)/)[0]!.slice(0, 200),
+        affected:
+          problem.kind === "site-clock-differs"
+            ? list.open.filter(({ kind }) => kind === problem.kind).map(({ subject }) => subject || name)
+            : [name],
         forMs: nowMs - (this.#times.get(keyOf(name, problem))?.sinceMs ?? nowMs),
         reportedBy: standing.find((alert) => covers(alert, node, problem)) ?? shared.get(subjectOf(mesh, problem)),
       }));

@@ -123,6 +123,20 @@ test("a node that waits for a lost keeper adds no message to the alert about tha
   ]);
 });
 
+test("the summary names the sites whose clocks differ, before and after the alert is raised", async () => {
+  const { model, has, pass } = start();
+  const names = [till.name, truck.name];
+  const problem = { ...SHUT, kind: "site-clock-differs", severity: "warning" } as const;
+  has(office, ...names.map((subject) => ({ ...problem, subject })));
+  for (const [ms, alerts] of [
+    [20_000, 0],
+    [5 * MINUTE_MS, 1],
+  ] as const) {
+    expect(await pass(ms)).toHaveLength(alerts);
+    expect(model.health()).toMatchObject({ names, further: 0 });
+  }
+});
+
 test("a warning about a past incident is listed, and leaves the mesh healthy", async () => {
   const { model, has, pass } = start();
   has(office, { ...SHUT, severity: "warning", policy: "incident" });

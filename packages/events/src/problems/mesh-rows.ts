@@ -193,7 +193,7 @@ export const MESH_ROWS = {
     policy: "condition",
     severity: "warning",
     code: "MESH_E_CLOCK",
-    meaning: "The clock of a site differs by more than a minute from this keeper's time.",
+    meaning: "The clock of a site differs by more than a minute from its keeper's time.",
     advice: "Check the date and the time server of the site's machine. `mesh sites` lists all differences.",
     ends: "the clocks agree, or the site goes offline",
     describe: ({ site, aheadMs }: { site: string; aheadMs: number }, { name, nameOf }) => ({
