@@ -11,6 +11,7 @@
 import type { EventAge } from "@meshwork/protocol";
 import type { AwaitedDevice } from "../api/site-types.js";
 import type { DeclaredDevices, EventsHost } from "../host.js";
+import { isPlausible } from "../time/mesh-clock.js";
 
 export const MAX_NAMED_DEVICES = 10;
 /** The wall clock and the time since the boot are each rounded to whole milliseconds. */
@@ -150,6 +151,8 @@ export class Devices {
     // If the clock has made a step since the stamp, either time may be the true one, and the earlier time is safe.
     const stampedMs = Math.min(stamp.wallMs, time.wallMs() - (time.sinceBootMs() - stamp.sinceBootMs));
     const isClosed = device.isClosed && waiting + refused === 0 && device.madeMs <= stamp.sinceBootMs;
-    return { name, waiting, refused, deliveredUntilMs: Math.max(0, Math.floor(stampedMs) - ROUNDING_MS), isClosed };
+    // A stamp of an unset clock proves no time, because it could not keep rule 3 after a restart.
+    const deliveredUntilMs = isPlausible(stampedMs) ? Math.floor(stampedMs) - ROUNDING_MS : 0;
+    return { name, waiting, refused, deliveredUntilMs, isClosed };
   }
 }

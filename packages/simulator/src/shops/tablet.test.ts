@@ -126,3 +126,19 @@ test("a box tells a tablet no time until a keeper has confirmed it", () =>
     await mesh.sleep(120_000);
     expect(Math.abs((await told()).time - shop.nowMs)).toBeLessThan(1_000);
   }));
+
+test("a report to a box whose clock is unset gets no date in 1970", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { shop, moment, missingAt } = await open(mesh);
+    mesh.split("box");
+    mesh.boot("box");
+    mesh.machine("box").clockErrorMs = -shop.nowMs;
+    shop.start();
+    const until = await moment();
+    await shop.report();
+    mesh.heal();
+    await mesh.sleep(120_000);
+    expect(await missingAt(until)).toMatchObject(waitingFor({ deliveredUntilMs: 0 }));
+    await shop.report();
+    expect(await missingAt(until)).toEqual([]);
+  }));
