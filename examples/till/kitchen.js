@@ -5,7 +5,8 @@ const HOUR_MS = 3_600_000;
 const doneIds = () => JSON.parse(localStorage.getItem("done") ?? "[]").slice(-1_000);
 
 export function showKitchen(shop, key) {
-  shop.follow("sales", HOUR_MS, showOrder, { key });
+  // A node may read its own disk even if a rule forbids it to read the sales of other shops.
+  shop.follow("sales", HOUR_MS, showOrder, { key, from: "disk" });
 }
 
 function showOrder(sale, event) {
