@@ -28,6 +28,7 @@ export { listField, readPrivateJson } from "./identity/private-json.js";
 export { readStoredRules } from "./identity/stored-rules.js";
 export { hostsOf, isLoopbackHost } from "./limits/http-hosts.js";
 export { clientOfAddress, OpenConnections } from "./limits/open-connections.js";
+export { beginFullCollection } from "./limits/read-garbage.js";
 export { LOG_FORMATS, log } from "./logging/log.js";
 export {
   type AttachedPart,

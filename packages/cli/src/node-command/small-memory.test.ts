@@ -23,6 +23,7 @@ test("the flags outlast light work and a short burst, and end with bulk work eve
   };
   saveMemoryUntilBusy({
     setFlag: (flag) => flags.push(flag),
+    collect: () => expect(flags).toContain("--optimize-for-size"),
     times: () => times,
     onCollection: (listener) => {
       listeners.add(listener);

@@ -4,7 +4,7 @@
  */
 import { PerformanceObserver } from "node:perf_hooks";
 import { setFlagsFromString } from "node:v8";
-import { keptTopics, type Settings } from "@meshwork/node/parts";
+import { beginFullCollection, keptTopics, type Settings } from "@meshwork/node/parts";
 
 const FLAGS = [
   // The optimising compiler's working memory and the code that it generates then stay out of the process.
@@ -18,6 +18,7 @@ const BUSY_MS = 1_000;
 
 export interface Engine {
   setFlag(flag: string): void;
+  collect(): void;
   /** Returns the time since the start of the process, and the CPU time that it has used. */
   times(): { readonly nowMs: number; readonly cpuMs: number };
   /** Calls the listener after garbage collections, until the returned function is called. */
@@ -26,6 +27,7 @@ export interface Engine {
 
 const V8: Engine = {
   setFlag: (flag) => setFlagsFromString(flag),
+  collect: beginFullCollection,
   times() {
     const { user, system } = process.cpuUsage();
     return { nowMs: performance.now(), cpuMs: (user + system) / 1_000 };
@@ -48,6 +50,8 @@ export function hasLightWork({ keep, mqtt, kafka, MESH_SINK }: Settings): boolea
  */
 export function saveMemoryUntilBusy(engine: Engine = V8): () => void {
   for (const { small } of FLAGS) engine.setFlag(small);
+  // The young generation has grown during the start. A full collection shrinks it before all its pages are used.
+  engine.collect();
   let before = engine.times();
   // Work causes garbage collections, so no timer has to wake an idle node.
   const stop = engine.onCollection(() => {

@@ -30,14 +30,17 @@ export class ReadGarbage {
     this.#bytes += bytes;
     if (this.#bytes < COLLECT_AFTER_BYTES) return;
     this.#bytes = 0;
-    if (getHeapStatistics().used_heap_size > MAX_HEAP_BYTES) return;
-    try {
-      // Node.js has no API that requests a garbage collection, so provoke one with a large allocation. The buffer is
-      // never touched, and takes only address space.
-      Buffer.allocUnsafeSlow(PRESSURE_BYTES);
-    } catch {
-      // The allocation fails if the process's address space is limited. That is harmless, because V8 still collects the
-      // garbage later.
-    }
+    if (getHeapStatistics().used_heap_size <= MAX_HEAP_BYTES) beginFullCollection();
   };
+}
+
+export function beginFullCollection(): void {
+  try {
+    // Node.js has no API that requests a garbage collection, so provoke one with a large allocation. The buffer is
+    // never touched, and takes only address space.
+    Buffer.allocUnsafeSlow(PRESSURE_BYTES);
+  } catch {
+    // The allocation fails if the process's address space is limited. That is harmless, because V8 still collects the
+    // garbage later.
+  }
 }
