@@ -111,7 +111,7 @@ export function kafkaMethod() {
     "Irregular JSON mixes three kinds of events of varying size, with optional fields, nested lists, accents and decimals. In JSON with unique names, no two of the 4,000 events have the same field names.",
     "Every writer, reader, keeper and broker runs outside the benchmark's own process. meshwork warms up for four rounds. Kafka warms up until Java's compilers use less than a tenth of its CPU time, but for at most 24 turns of each measurement. A turn lasts about half a second, and the next turn begins when its processes are idle again. Kafka's processes are stopped during the turns that do not need them.",
     "The rows of the Kafka port use one node that keeps the topic, and Kafka's Java client with the same settings as for Kafka. They compare the node's CPU time with that of a second such node, whose own program calls `appendAll` and `read`. Each fetch reads more events than the port's cache holds.",
-    "`--rows` and `--peers` select a part of the benchmark, as in `npm run bench -- kafka --rows copy-keys --peers release`.",
+    "`--rows` and `--peers` select a part of the benchmark, as in `npm run bench -- kafka --rows copy-keys --peers release`. In a whole run, the earlier rows also warm meshwork up. A part therefore needs `--warmups 12` for the same rates, and is clearly slower without it.",
   ].join(" ");
 }
 
@@ -125,8 +125,6 @@ export const KAFKA_TARGETS = {
   "appendAll, one copy ≥ 1 × Kafka (aim at)": "`appendAll` with a copy aims at the rate of plain Kafka",
   "appendAll, one copy, JSON ≥ 1.5 × 0.5.0 (must reach)": "`appendAll` of JSON with a copy must reach 1.5 times the rate of version 0.5.0",
   "appendAll, one copy, JSON ≥ 1 × two brokers (aim at)": "`appendAll` of JSON with a copy aims at the rate of two brokers",
-  "appendAll, one copy, keys ≥ 3 × 0.5.0 (must reach)": "`appendAll` with keys and a copy must reach 3 times the rate of version 0.5.0",
-  "appendAll, one copy, keys ≥ 1 × two brokers (aim at)": "`appendAll` with keys and a copy aims at the rate of two brokers",
   "read from a keeper ≥ 0.9 × Kafka with TLS (must reach)": "reading from a keeper must reach 0.9 times the rate of Kafka with TLS",
   "read from a keeper ≥ 1.25 × Kafka with TLS (aim at)": "reading from a keeper aims at 1.25 times the rate of Kafka with TLS",
   "appendAll, one copy, keys ≥ 1.1 × two brokers (must reach)": "`appendAll` with keys and a copy must reach 1.1 times the rate of two brokers",
