@@ -56,7 +56,7 @@ export async function runGroupCommand(context: CommandContext, node: MeshNode, m
   const name = command.name.startsWith("$share/")
     ? (await import("@meshwork/mqtt")).groupOf(command.name)
     : command.name;
-  const group = await consumerFor(at, { ...command, name });
+  const group = await consumerFor(at, { ...command, name, sinceMs });
   const count =
     action === "failed"
       ? await listFailed(context, failedOf(at, group), json)
