@@ -41,14 +41,15 @@ test("a read until a time gets late events too, and its positions leave the skip
     const [office, till] = [mesh.start("office", { keep }), mesh.start("till")];
     await till.append("sales", "a", { copies: 1 });
     await till.close();
+    const van = mesh.start("van");
+    mesh.split("van");
+    await mesh.sleep(10);
+    await van.append("sales", "b");
     const until = office.events.clock.wallMs();
     await mesh.sleep(2_000);
     await mesh.start("till").append("sales", "c", { copies: 1 });
     await office.append("sales", "d");
-    const van = mesh.start("van");
-    mesh.machine("van").clockErrorMs = -60_000;
-    await van.append("sales", "b", { copies: 1 });
-    mesh.machine("van").clockErrorMs = 0;
+    mesh.heal();
     await van.append("sales", "e", { copies: 1 });
     expect(textsOf(await read(office))).toEqual([..."acdbe"]);
     for (const node of [office, mesh.start("page"), mesh.start("truck", { leaf: {} })]) {

@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { connect as connectTls } from "node:tls";
 import { Problems } from "@meshwork/base";
+import { PROCESS_CLOCK } from "@meshwork/base/system";
 import { addClient, listClients, serveClients } from "@meshwork/clients";
 import { type MeshNode, startNode } from "@meshwork/node";
 import { runtimeOf, settingsOf } from "@meshwork/node/parts";
@@ -16,7 +17,6 @@ import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } fro
 import { WebSocket } from "ws";
 import { hubProblems } from "../hub-problems.js";
 import { mqttSettings } from "../options.js";
-import { TestClock } from "../testing/test-clock.js";
 import type { Incoming } from "./incoming.js";
 import { type Listeners, openListeners } from "./listeners.js";
 
@@ -36,7 +36,7 @@ const echo = {
     incoming.stream.on("data", (chunk) => incoming.stream.write(chunk));
   },
   onRefused: (_: string, fault: unknown) => void refusals.push(fault),
-  problems: hubProblems(new Problems(new TestClock(), ({ text }) => errors.push(text)), "hub"),
+  problems: hubProblems(new Problems(PROCESS_CLOCK, ({ text }) => errors.push(text)), "hub"),
 };
 
 beforeAll(async () => {
