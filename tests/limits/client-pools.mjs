@@ -12,6 +12,11 @@ export const CLIENT_POOLS = [
   { pool: "httpConfirmations", ...http("topics/readers", "only two confirmations") },
   { pool: "httpPrograms", ...http("groups/client-groups.integration", "cannot take all places in groups") },
   { pool: "httpTables", ...http("limits", "opens more tables") },
+  {
+    pool: "receiptRequests",
+    file: "packages/simulator/src/hubs/http-tills.test.ts",
+    test: "requests for receipts take turns",
+  },
   { pool: "passwordChecks", ...mqtt("connection/server", "whose password cannot be checked") },
   { pool: "mqttConnections", ...http("tcp/places", "one user cannot take all places") },
   { pool: "mqttDeliveries", ...mqtt("pools", "a message for many subscribers waits") },

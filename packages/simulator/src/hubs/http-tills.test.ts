@@ -353,3 +353,18 @@ test("a slow page gets only the newest value, and a page that reads nothing lose
     page.pause = () => new Promise(() => {});
     await mesh.until(() => chain.node("shop").events.shares.pool("httpStreams").taken === 0, 200_000);
   }));
+
+test("a client's requests for receipts take turns", () =>
+  withChain({ office: KEEPER }, async (chain, mesh) => {
+    const id = await chain.sell("office", "tea");
+    const { receipts } = chain.node("office").events;
+    const find = receipts.of.bind(receipts);
+    let [running, most] = [0, 0];
+    receipts.of = async (...question) => {
+      most = Math.max(most, ++running);
+      await mesh.sleep(1_000);
+      return find(...question).finally(() => running--);
+    };
+    const answers = await Promise.all(Array.from({ length: 10 }, () => chain.receipts("office", [id])));
+    expect([most, answers.flat()]).toEqual([4, Array(10).fill("kept")]);
+  }));
