@@ -1,5 +1,5 @@
 import { DecodeError } from "@meshwork/base";
-import { decodeByTable, decodeEvent, encodeEvent, isLabelled } from "@meshwork/protocol";
+import { decodeByTable, decodeEvent, encodeEvent, isLabelled, LABEL_TAG } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { testId, testSign, testVerify } from "../testing/test-log.js";
@@ -174,4 +174,14 @@ test("mangled excerpts give only the writer's events, and mangled labels crash n
       if (proof && isSigned("sales", { ...batch, proof }, testVerify)) expect.fail(`seed ${seed}`);
     }
   }
+});
+
+test("a short batch is not wide, even if its last byte points to a tag in its header", () => {
+  for (let length = 175; length < 400; length++)
+    for (let tagAt = 0; tagAt <= 170; tagAt++) {
+      const bytes = Buffer.alloc(length);
+      bytes[length - 1] = 40;
+      bytes[tagAt] = LABEL_TAG.slices;
+      expect(slicesOf(bytes)).toBeUndefined();
+    }
 });

@@ -123,7 +123,7 @@ export function slicesOf(bytes: Buffer): Slice[] | undefined {
   const sliceCount = bytes[bytes.length - 1]!;
   if (sliceCount < MIN_SLICES || sliceCount > MAX_SLICES || bytes.length > HEAD_BYTES + BATCH_BYTES) return undefined;
   const labelAt = bytes.length - labelBytesOf(sliceCount);
-  if (bytes[labelAt] !== LABEL_TAG.slices) return undefined;
+  if (labelAt <= HEAD_BYTES || bytes[labelAt] !== LABEL_TAG.slices) return undefined;
   const [countsAt, views] = [bytes.length - contentBytesOf(sliceCount), new Views(bytes)];
   const slices: Slice[] = [];
   for (let at = HEAD_BYTES, skipped = 0; slices.length < sliceCount; ) {
