@@ -288,3 +288,17 @@ test("a keeper whose clock has gone back does not move the right times of its fi
     await mesh.sleep(2 * MINUTE);
     expect((await errorsAt(office)).map((ms) => Math.abs(ms) < 10_000)).toEqual([true, true, true]);
   }));
+
+test("a change that waits for its log still replaces the old value if the time steps back meanwhile", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, till] = [mesh.start("office", { keep: ["prices"] }), mesh.start("till")];
+    const central = await office.table("prices");
+    await central.set("tea", "old");
+    await mesh.sleep(MINUTE);
+    const local = await till.table("prices");
+    const changing = local.set("tea", "new", { copies: 1 });
+    till.host.time.set(-HOUR);
+    await changing;
+    await mesh.sleep(MINUTE);
+    expect([central.get("tea"), local.get("tea")]).toEqual(["new", "new"]);
+  }));

@@ -9,7 +9,10 @@ export function followSteps(time: MeshClock, events: Uint8Array | PackedEvents):
   return () => {
     const stepMs = Math.round(time.wallMs() - wallMs - (time.sinceBootMs() - sinceBootMs));
     if (Math.abs(stepMs) < JUMP_MS) return;
+    // A change never moves back. It would lose against the value that it replaces, except in its own table.
     for (const event of events instanceof Uint8Array ? [events] : unpack(events))
-      moveTimes(event, stepMs, (changedAtMs) => movedChangeTime(changedAtMs, Math.floor(wallMs), stepMs));
+      moveTimes(event, stepMs, (changedAtMs) =>
+        Math.max(changedAtMs, movedChangeTime(changedAtMs, Math.floor(wallMs), stepMs)),
+      );
   };
 }
